@@ -6,6 +6,7 @@
 import {toLine, toText} from './bytes.js';
 
 const MAGIC = 'k8s\0';
+const ENCRYPTED = /^k8s:enc:(\w+:v\d+:[ -9;-~]{1,200}):/;
 const MAX_DEPTH = 16;
 const TEXT = /^\P{Cc}[\P{Cc}\t\r\n]*$/u;
 
@@ -23,6 +24,10 @@ export function kubernetesText(value) {
 }
 
 function read(value) {
+  const [, encryption] = ENCRYPTED.exec(value) ?? [];
+  if (encryption) {
+    return {title: `Encrypted with ${encryption}`, object: []};
+  }
   const envelope = value.startsWith(MAGIC) ? fieldsOf(value.slice(MAGIC.length)) : [];
   const kind = content(fieldsOf(content(envelope, 1)), 2);
   const object = fieldsOf(content(envelope, 2));

@@ -114,9 +114,8 @@ export async function readHistory(key, before) {
 }
 
 /** Returns the time, author, message and operations of a commit, as far as the server still has them. */
-export function readCommit(revision, key) {
-  const query = key === undefined ? {} : keyQuery(key);
-  return call('GET', `/v1/revisions/${encodeURIComponent(revision)}`, {query}).catch(() => ({}));
+export function readCommit(revision) {
+  return call('GET', `/v1/revisions/${encodeURIComponent(revision)}`).catch(() => ({}));
 }
 
 /** Returns a page of the `commits` of a range, newest first. `before` is the `next` of the page before. */
@@ -135,12 +134,36 @@ export async function readTime(revision, prefix) {
   return timeline.buckets[0]?.to;
 }
 
+/** Returns the tags that have a key of a range, or only the one that a read of the range finds by `name`. */
+export async function readTags(range, name) {
+  const {tags} = await call('GET', '/v1/tags', {query: {...rangeQuery(range), name}});
+  return tags;
+}
+
+export function setTag(name, prefix, revision, message) {
+  return call('POST', '/v1/tags', {json: {name, prefix: toJson(prefix), revision}, message});
+}
+
+export function deleteTag(name, prefix) {
+  return call('DELETE', '/v1/tags', {query: {name, prefix: toBase64Url(prefix), encoding: 'base64url'}});
+}
+
+/** Compares two states. If a part of them is gone, the page has the rest, and `missing` names that part. */
+function compare(path, query) {
+  return call('GET', path, {query}).catch(async problem => {
+    if (problem.code !== 'REVISION_PRUNED') {
+      throw problem;
+    }
+    return {...await call('GET', path, {query: {...query, skipMissing: true}}), missing: problem.message};
+  });
+}
+
 /** Returns a page of the keys that differ between two revisions, each with its entry `before` and `after`. */
 export async function readDifferences(range, from, to, pageToken) {
   const query = pageToken ? {pageToken} : {...rangeQuery(range), from, to, values: true, limit: DIFFERENCES_A_PAGE};
-  const page = await call('GET', '/v1/diff', {query});
+  const page = await compare('/v1/diff', query);
   if (!page.differences.length && page.nextPageToken) {
-    return readDifferences(range, from, to, page.nextPageToken);
+    return {missing: page.missing, ...await readDifferences(range, from, to, page.nextPageToken)};
   }
   return {...page, differences: page.differences.map(decodeDifference)};
 }
@@ -150,11 +173,11 @@ const decodeDifference = ({key, before, after}) => ({key: ofJson(key), before: d
 /** Returns a page of the keys that one commit changed. `start` is the `next` of the page before. */
 export async function readChanges(revision, start) {
   const query = {...start && rangeQuery({start}), limit: DIFFERENCES_A_PAGE};
-  const {differences, next} = await call('GET', `/v1/revisions/${encodeURIComponent(revision)}/changes`, {query});
-  return {differences: differences.map(decodeDifference), next: next && ofJson(next)};
+  const {differences, next, missing} = await compare(`/v1/revisions/${encodeURIComponent(revision)}/changes`, query);
+  return {differences: differences.map(decodeDifference), next: next && ofJson(next), missing};
 }
 
-/** Takes back one commit. `options` may have `dryRun` and `whole`. */
+/** Takes back one commit. `options` are fields of the request, such as `dryRun`. */
 export function revertCommit(revision, options, message) {
   return call('POST', '/v1/revert', {json: {commit: Number(revision), ...options}, message});
 }
@@ -165,7 +188,7 @@ export function revertRange({start, end}, revision, options, message) {
   return call('POST', '/v1/revert', {json: {...range, revision: Number(revision), ...options}, message});
 }
 
-/** Makes the keys with a prefix what they were at a revision. `options` are `dryRun` and `ifUnchangedSince`. */
+/** Makes the keys with a prefix what they were at a revision. `options` are fields of the request. */
 export function revertPrefix(prefix, revision, options, message) {
   const range = prefix ? {prefix: toJson(prefix)} : {whole: true};
   return call('POST', '/v1/revert', {json: {...range, revision: Number(revision), ...options}, message});

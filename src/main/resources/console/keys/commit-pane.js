@@ -9,7 +9,7 @@ import {may} from '../core/session.js';
 import {readChanges, readCommit} from '../core/store.js';
 import {differenceList} from '../ui/diff.js';
 import {acting, notify} from '../ui/notice.js';
-import {authorBadge, button, card, emptyState, facts, keyName, loaded, padded} from '../ui/parts.js';
+import {authorBadge, button, card, emptyState, facts, keyName, loaded, missingKeys, padded} from '../ui/parts.js';
 import {undoCommit} from './revert.js';
 
 export class CommitPane {
@@ -44,13 +44,14 @@ export class CommitPane {
   }
 
   #list(commit) {
-    const {time, author, message, differences, next} = commit;
-    if (!differences.length) {
+    const {time, author, message, differences, next, missing} = commit;
+    if (!differences.length && !missing) {
       return emptyState('check', 'No changes', `Revision ${this.#revision} changed no key that you may read.`);
     }
     const historyLink = key => html`<a href=${link('history', {key: toParameter(key)})}>${keyName(key)}</a>`;
     return padded(html`
       ${facts({'Time': time && localTime(time), 'Author': author && authorBadge(author), 'Message': message})}
+      ${missingKeys(missing)}
       ${differenceList(differences, historyLink)}
       ${next ? html`<div>${button('Load more', acting(() => this.#loadMore(commit)))}</div>` : nothing}`);
   }

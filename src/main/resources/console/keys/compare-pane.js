@@ -6,7 +6,7 @@ import {Resource} from '../core/render.js';
 import {prefixRange, readDifferences, readEntry} from '../core/store.js';
 import {differenceList} from '../ui/diff.js';
 import {acting} from '../ui/notice.js';
-import {button, card, emptyState, keyName, linkButton, loaded, padded, prefixName} from '../ui/parts.js';
+import {button, card, emptyState, keyName, linkButton, loaded, missingKeys, padded, prefixName} from '../ui/parts.js';
 
 export class ComparePane {
   #scope;
@@ -31,19 +31,20 @@ export class ComparePane {
     return {differences: before?.revision === after?.revision ? [] : [{key, before, after}]};
   }
 
-  async #loadMore({differences, nextPageToken}) {
+  async #loadMore({differences, nextPageToken, missing}) {
     const next = await this.#comparePrefix(nextPageToken);
-    this.#comparison.value = {...next, differences: [...differences, ...next.differences]};
+    this.#comparison.value = {...next, missing: missing ?? next.missing, differences: [...differences, ...next.differences]};
   }
 
   #list(comparison) {
-    const {differences, nextPageToken} = comparison;
-    if (!differences.length) {
+    const {differences, nextPageToken, missing} = comparison;
+    if (!differences.length && !missing) {
       return emptyState('check', 'No differences', `Nothing here has changed since revision ${this.#page.revision}.`);
     }
     const keys = `${nextPageToken ? 'At least ' : ''}${counted(differences.length, 'key')}`;
     return padded(html`
       <p class="note">${keys} changed between revision ${this.#page.revision} and now.</p>
+      ${missingKeys(missing)}
       ${differenceList(differences)}
       ${nextPageToken ? html`<div>${button('Load more', acting(() => this.#loadMore(comparison)))}</div>` : nothing}`);
   }

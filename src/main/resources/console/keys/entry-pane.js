@@ -63,7 +63,7 @@ export class EntryPane {
     if (entry && entry.tag === shown?.tag) {
       return shown;
     }
-    return entry && {...entry, commit: await readCommit(entry.revision, this.#key)};
+    return entry && {...entry, commit: await readCommit(entry.revision)};
   }
 
   async #beginEdit(entry) {

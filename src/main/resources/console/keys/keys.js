@@ -7,8 +7,8 @@ import {localTime} from '../core/format.js';
 import {Resource} from '../core/render.js';
 import {link} from '../core/router.js';
 import {may} from '../core/session.js';
-import {keyRange, prefixRange, readEntry, readTime} from '../core/store.js';
-import {acting, notify, submitting} from '../ui/notice.js';
+import {keyRange, prefixRange, readEntry, readTags, readTime} from '../core/store.js';
+import {acting, attempt, notify, submitting} from '../ui/notice.js';
 import {button, callout, emptyState, iconButton, linkButton, pageHeader, searchField} from '../ui/parts.js';
 import {CommitPane} from './commit-pane.js';
 import {ComparePane} from './compare-pane.js';
@@ -38,6 +38,9 @@ export function open(parameters) {
   const before = tree ? at : null;
   const differs = (...names) => !before || names.some(name => before[name] !== at[name]);
   at = parameters;
+  if (/^[a-z]/i.test(at.revision ?? '')) {
+    attempt(resolveTag);
+  }
   tree ??= new Tree(selected => move({...addressOf(selected), compare: at.compare}));
   if (differs('prefix', 'revision')) {
     loadTree();
@@ -84,8 +87,15 @@ function move(changes) {
   location.hash = linkTo(changes);
 }
 
-function travelTo(revision) {
-  move({revision, compare: at.compare});
+function travelTo(revision, prefix = ofParameter(at.prefix)) {
+  move({revision, prefix: prefix ? toParameter(prefix) : undefined, compare: at.compare});
+}
+
+/** Replaces a tag in the address with its revision. */
+async function resolveTag() {
+  const {key, prefix} = scope();
+  const [{revision}] = await readTags(key ? keyRange(key) : prefixRange(prefix), at.revision);
+  location.replace(link('keys', {...at, revision}));
 }
 
 function loadTree({key, folder} = selection()) {

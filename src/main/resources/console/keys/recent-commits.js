@@ -11,6 +11,9 @@ export class RecentCommits {
   isReading = false;
   problem = null;
 
+  /** The revision up to which commits may be missing, or 0. */
+  prunedTo = 0;
+
   #range;
 
   /** The revision below which the next page begins. */
@@ -33,7 +36,8 @@ export class RecentCommits {
     try {
       while (!this.isComplete && !this.#isClosed && this.commits.length < enough) {
         update();
-        const {commits, next} = await readLog(this.#range, enough - this.commits.length, this.#before);
+        const {commits, next, prunedToRevision = 0} = await readLog(this.#range, enough - this.commits.length, this.#before);
+        this.prunedTo = prunedToRevision;
         this.commits.push(...commits);
         [this.#before, this.isComplete] = [next, !next];
       }

@@ -2,15 +2,57 @@
 
 import {html, nothing} from '../lib/lit-html/lit-html.js';
 import {Problem} from '../core/api.js';
+import {toJson} from '../core/bytes.js';
 import {counted, size, whole} from '../core/format.js';
+import {grantedRanges} from '../core/session.js';
 import {
-  deleteEntry, prefixRange, readDifferences, readEntry, revertCommit, revertPrefix, revertRange, writeEntry,
+  decodeRange, deleteEntry, intersection, keyRange, prefixRange, readDifferences, readEntry, revertCommit, revertPrefix,
+  revertRange, writeEntry,
 } from '../core/store.js';
 import {ask} from '../ui/dialog.js';
 import {differenceList} from '../ui/diff.js';
-import {keyName, prefixName, textField} from '../ui/parts.js';
+import {callout, keyName, prefixName, rangeName, textField} from '../ui/parts.js';
 
 const ETCD_TYPE = 'application/x-etcd;';
+const NAMED_RANGES = 10;
+
+/**
+ * Makes dry runs until one passes. Returns its result with the `options` that it has needed, and the `danger` that
+ * `force` has overridden. The preview shows both. `ownPart` is the range to try if the whole is forbidden.
+ */
+async function planRevert(send, ownPart, options = {}, danger = undefined) {
+  try {
+    return {...await send({...options, dryRun: true}), options, danger};
+  } catch (problem) {
+    if (problem.code === 'REVISION_PRUNED' && !options.skipMissing) {
+      const rest = await planRevert(send, ownPart, {...options, skipMissing: true}, danger);
+      return keysOf(rest) ? rest : Promise.reject(Problem.of(reasonOf(problem)));
+    } else if (problem.code === 'UNSAFE_REVERT' && !options.force) {
+      return planRevert(send, ownPart, {...options, force: true}, reasonOf(problem));
+    } else if (problem.code === 'FORBIDDEN' && ownPart) {
+      const bounds = {start: toJson(ownPart.start), ...ownPart.end && {end: toJson(ownPart.end)}};
+      return planRevert(send, null, {...options, ...bounds}, danger);
+    }
+    throw problem;
+  }
+}
+
+/** The advice that follows the reason is meant for the command line. */
+const reasonOf = problem => problem.message.split(' Nothing was reverted.')[0];
+
+const keysOf = plan => plan.added + plan.changed + plan.removed;
+
+/** Shows what a plan leaves out or overrides. A danger must be accepted by a check mark. */
+function warnings({skipped, skippedRanges, partial, options, danger}) {
+  const name = (range, i) => html`${i ? ', ' : ''}${range.end === `${range.start}\0` ? keyName(range.start) : rangeName(range)}`;
+  const names = skipped?.slice(0, NAMED_RANGES).map(decodeRange).map(name);
+  const more = skippedRanges > NAMED_RANGES ? ` and ${skippedRanges - NAMED_RANGES} more` : '';
+  const force = html`<label><input type="checkbox" name="force" required> Revert anyway</label>`;
+  return html`
+    ${skipped ? callout('warn', html`Not reverted, because their history is gone: ${names}${more}.`) : nothing}
+    ${partial ? callout('warn', html`Only ${rangeName(decodeRange(options))} is taken back. The commit may also have changed keys that you may not revert.`) : nothing}
+    ${danger ? callout('bad', danger, force) : nothing}`;
+}
 
 /** Reverts a key to its `version` at a revision, or to its absence if that is null. Returns whether it wrote. */
 export async function revertKey(key, revision, version) {
@@ -37,23 +79,22 @@ export async function revertKey(key, revision, version) {
 /** Only the server can write such a key, with its next version. */
 async function revertEtcdKey(key, revision, now, version) {
   const range = {start: key, end: `${key}\0`};
-  const plan = await revertRange(range, revision, {dryRun: true});
-  if (!(plan.added + plan.changed + plan.removed)) {
+  const plan = await planRevert(options => revertRange(range, revision, options));
+  if (!keysOf(plan)) {
     throw plan.leftAlone ? Problem.of('This key cannot be reverted, because it has a lease now or had one at that revision.') : nothingToRevert(revision);
   }
   const summary = html`${keyName(key)} gets this change, as a new version.`;
-  const answer = await preview(revision, summary, [{key, before: now, after: version}]);
+  const answer = await preview(revision, summary, [{key, before: now, after: version}], plan);
   if (answer) {
-    await unlessChanged(revertRange(range, revision, {ifUnchangedSince: plan.revision}, answer.message));
+    await unlessChanged(revertRange(range, revision, {...plan.options, ifUnchangedSince: plan.revision}, answer.message));
   }
   return answer !== null;
 }
 
 /** Reverts all keys with a prefix to a revision. Returns whether it wrote. */
 export async function revertFolder(prefix, revision) {
-  const plan = await revertPrefix(prefix, revision, {dryRun: true});
-  const total = plan.added + plan.changed + plan.removed;
-  if (!total) {
+  const plan = await planRevert(options => revertPrefix(prefix, revision, options));
+  if (!keysOf(plan)) {
     throw nothingToRevert(revision);
   }
   if (plan.tooLarge) {
@@ -66,32 +107,30 @@ export async function revertFolder(prefix, revision) {
     One new commit reverts ${prefixName(prefix)}: ${counts(plan)} ${leftAlone(plan)}
     ${nextPageToken ? `The first ${undone.length} are shown.` : nothing}
     ${hasExpiredKeys ? 'Expired keys do not come back.' : nothing}`;
-  const answer = await preview(revision, summary, undone);
+  const answer = await preview(revision, summary, undone, plan);
   if (answer) {
-    await unlessChanged(revertPrefix(prefix, revision, {ifUnchangedSince: plan.revision}, answer.message));
+    await unlessChanged(revertPrefix(prefix, revision, {...plan.options, ifUnchangedSince: plan.revision}, answer.message));
   }
   return answer !== null;
 }
 
 /** Takes back one commit, of which `differences` are the first changes. Returns whether it wrote. */
 export async function undoCommit(revision, differences) {
-  const scope = {};
-  const plan = await revertCommit(revision, {dryRun: true}).catch(problem => {
-    scope.whole = problem.code === 'REVISION_PRUNED';
-    return scope.whole ? revertCommit(revision, {...scope, dryRun: true}) : Promise.reject(problem);
-  });
-  if (!(plan.added + plan.changed + plan.removed)) {
+  const changesIn = range => differences.filter(({key}) => intersection(range, keyRange(key)));
+  const ownPart = grantedRanges('write').find(range => changesIn(range).length);
+  const plan = await planRevert(options => revertCommit(revision, options), ownPart);
+  if (!keysOf(plan)) {
     throw Problem.of(`There is nothing to take back. ${leftAlone(plan)}`);
   }
-  const undone = differences.map(({key, before, after}) => ({key, before: after, after: before}));
+  const undone = (plan.partial ? changesIn(ownPart) : differences).map(({key, before, after}) => ({key, before: after, after: before}));
   const body = html`
     <p>One new commit undoes this commit: ${counts(plan)} Later changes of other keys stay. ${leftAlone(plan)}</p>
-    ${scope.whole ? html`<p><b>The commit may also have changed keys whose history is gone. They stay.</b></p>` : nothing}
+    ${warnings(plan)}
     ${differenceList(undone)}
     ${textField('Message', 'message', {value: `Undo revision ${revision}`})}`;
   const answer = await ask({title: `Undo commit ${revision}?`, body, confirm: 'Undo', isWide: true});
   if (answer) {
-    await revertCommit(revision, scope, answer.message);
+    await revertCommit(revision, plan.options, answer.message);
   }
   return answer !== null;
 }
@@ -119,9 +158,10 @@ function tooLarge({added, changed, removed, bytes}, revision) {
 
 const nothingToRevert = revision => Problem.of(`There is nothing to revert: no key differs from revision ${revision}.`);
 
-function preview(revision, summary, differences) {
+function preview(revision, summary, differences, plan = {}) {
   const body = html`
     <p>${summary}</p>
+    ${warnings(plan)}
     ${differenceList(differences)}
     ${textField('Message', 'message', {value: `Revert to revision ${revision}`})}`;
   return ask({title: `Revert to revision ${revision}?`, body, confirm: 'Revert', isWide: true});

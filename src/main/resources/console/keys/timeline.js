@@ -2,14 +2,17 @@
 
 import {html, nothing} from '../lib/lit-html/lit-html.js';
 import {call} from '../core/api.js';
+import {toLine, toParameter} from '../core/bytes.js';
 import {counted, localTime, timeOfDay} from '../core/format.js';
 import {Resource, update} from '../core/render.js';
-import {may} from '../core/session.js';
+import {link} from '../core/router.js';
+import {grantedRanges, may} from '../core/session.js';
 import {prefixRange, rangeQuery, readLog, readTime, readTimeline} from '../core/store.js';
 import {BARS, histogram} from '../ui/histogram.js';
 import {attempt, submitting} from '../ui/notice.js';
-import {authorBadge, button, card, choice, emptyState, iconButton, loaded} from '../ui/parts.js';
+import {authorBadge, button, card, choice, emptyState, iconButton, linkButton, loaded} from '../ui/parts.js';
 import {Commits, summaryOf} from './commits.js';
+import {Tags} from './tags.js';
 
 const LISTED_COMMITS = 5;
 const PERIOD_SECONDS = {'All': null, '24 h': 86_400, '1 h': 3600, '5 min': 300};
@@ -22,8 +25,9 @@ export class Timeline {
   #commits;
   #bars;
   #nearby;
+  #tags;
 
-  /** `travel` is called with the revision that the user chooses. */
+  /** `travel` is called with the revision that the user chooses, and for a tag also with its prefix. */
   constructor(prefix, revision, travel) {
     this.#range = prefixRange(prefix);
     this.#revision = Number(revision ?? Infinity);
@@ -34,6 +38,7 @@ export class Timeline {
   reload() {
     if (may('read', this.#range)) {
       this.#commits = Commits.read(this.#range);
+      this.#tags = new Tags(this.#range.start, this.#travel);
       this.#bars = new Resource(() => this.#readBars());
       this.#nearby = new Resource(() => this.#readNearby());
       update();
@@ -115,6 +120,7 @@ export class Timeline {
       <form class="bar" @submit=${submitting(fields => this.#goToTime(fields))}>
         <label><span class="hidden">Time</span><input type="datetime-local" name="time" step="1" required></label>
         <button>Go to time</button>
+        ${this.#tags.template(Number.isFinite(this.#revision) ? this.#revision : undefined)}
       </form>`;
   }
 
@@ -133,7 +139,9 @@ export class Timeline {
 
   template() {
     if (!this.#commits) {
-      return card('Timeline', emptyState('lock', 'No timeline', 'Enter a prefix under which you may read every key.'));
+      const own = grantedRanges('read').map(({start}) => linkButton(toLine(start), link('keys', {prefix: toParameter(start), travel: 1})));
+      const hint = 'Enter a prefix under which you may read every key.';
+      return card('Timeline', emptyState('lock', 'No timeline', hint, html`<div class="bar">${own}</div>`));
     }
     const actions = html`
       ${button('Previous change', () => attempt(() => this.#step(-1)), {iconName: 'left'})}

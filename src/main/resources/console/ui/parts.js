@@ -69,6 +69,9 @@ export function callout(tone, content, actions = nothing) {
     </div>`;
 }
 
+/** Says which keys a comparison has left out, if any. */
+export const missingKeys = missing => missing ? callout('warn', `Some keys are not shown. ${missing}`) : nothing;
+
 export function emptyState(iconName, title, hint = nothing, action = nothing) {
   return html`<div class="empty">${icon(iconName)}<strong>${title}</strong><p>${hint}</p>${action}</div>`;
 }

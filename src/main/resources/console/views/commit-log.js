@@ -7,7 +7,7 @@ import {go} from '../core/router.js';
 import {CommitPane} from '../keys/commit-pane.js';
 import {summaryOf} from '../keys/commits.js';
 import {RecentCommits} from '../keys/recent-commits.js';
-import {authorBadge, button, card, emptyState, failure, iconButton, keyName, loading, timeView} from '../ui/parts.js';
+import {authorBadge, badge, button, card, emptyState, failure, iconButton, keyName, loading, timeView} from '../ui/parts.js';
 
 export class CommitLog {
   #recent;
@@ -41,25 +41,28 @@ export class CommitLog {
 
   #item(commit) {
     const {revision, author, time} = commit;
+    const gaps = revision <= this.#recent.prunedTo ? badge('Gaps') : nothing;
     const choose = () => go('history', {prefix: toParameter(this.prefix), commit: revision});
     return html`
       <li>
         <button aria-current=${revision === this.#selected} @click=${choose}>
           <strong class="cut">${summaryOf(commit)}</strong>
-          <span class="bar"><span class="note grow">${timeView(time)}</span>${authorBadge(author)}</span>
+          <span class="bar"><span class="note grow">${timeView(time)}</span>${gaps}${authorBadge(author)}</span>
         </button>
       </li>`;
   }
 
   #list() {
-    const {commits, problem, isReading, isComplete} = this.#recent;
+    const {commits, problem, isReading, isComplete, prunedTo} = this.#recent;
     const loadMore = () => this.#recent.loadMore();
     if (!commits.length && !problem) {
       return isReading ? loading() : emptyState('history', 'No commits', 'The store retains no commit of these keys.');
     }
+    const hasGaps = prunedTo > 0 && (isComplete || commits.at(-1)?.revision <= prunedTo);
     const older = button(isReading ? 'Loading …' : 'Older commits', loadMore, {isDisabled: isReading});
     return html`
       <ol class="commit-list versions" aria-label="Commits">${commits.map(commit => this.#item(commit))}</ol>
+      ${hasGaps ? html`<p class="card-footer note">Commits up to revision ${prunedTo} may be missing: versions were pruned or erased.</p>` : nothing}
       ${problem ? failure(problem, loadMore) : nothing}
       ${isComplete || problem ? nothing : html`<div class="card-footer">${older}</div>`}`;
   }

@@ -118,7 +118,7 @@ function comparison({versions, more}) {
 function versionCard(page) {
   const version = page.versions[selected];
   const {revision, time, author, message} = version;
-  commit ??= new Resource(() => readCommit(revision, key));
+  commit ??= new Resource(() => readCommit(revision));
   const mayRevert = selected > 0 && may('write', keyRange(key));
   const actions = html`
     ${version.deleted ? nothing : linkButton('Open', link('keys', {key: toParameter(key), revision}), 'entry')}

@@ -62,7 +62,7 @@ final class EtcdConfiguration {
     return OwnedRange.ofEtcd(Key.of(etcd.prefix()));
   }
 
-  /** The rows that prune removes once their leases have ended and keep-age has passed. */
+  /** The rows that prune removes once they are superseded and keep-age has passed. */
   @Bean
   TemporaryKeys etcdTemporaryKeys(EtcdProperties etcd) {
     return RowLayout.temporaryRows(Key.of(etcd.prefix()));
@@ -123,7 +123,7 @@ final class EtcdConfiguration {
       MeterRegistry registry) {
     var settings =
         new EtcdSettings(
-            EtcdProperties.MAX_TXN_OPS,
+            etcd.maxTxnOps(),
             Math.toIntExact(etcd.maxRequestBytes().toBytes()),
             etcd.progressNotifyInterval(),
             etcd.advertiseUrl(),

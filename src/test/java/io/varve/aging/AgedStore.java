@@ -92,6 +92,8 @@ public final class AgedStore {
   private void age() throws InterruptedException {
     try {
       var _ = client(Account.DATA).put(ERASED_KEY, "leaked password");
+      var _ = client(Account.PAY).put("pay/config/timeout", "30s");
+      var _ = client(Account.PAY).put("pay/config/retries", "3");
       for (int day = 0; day < DAYS; day++) {
         live(day);
       }

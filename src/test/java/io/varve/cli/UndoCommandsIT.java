@@ -15,6 +15,7 @@ import io.varve.client.VarveLock;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveQueue;
 import io.varve.client.VarveValue;
+import io.varve.web.Api;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -207,5 +208,54 @@ final class UndoCommandsIT {
 
     assertThat(shell.run("history", "leaked/key").out()).doesNotContain("secret");
     assertThat(shell.run("history", "leaked/key-2").out()).contains("old");
+  }
+
+  @Test
+  void tag_belongsToItsPrefix_andAfterAnErasureRevertsTheRestOnRequest() {
+    CommandLineRunner team = shell(LIMITED);
+    String prefix = "--prefix=load/a/tagged/";
+    client.batch(
+        VarveOperation.put("load/a/tagged/size", "41"),
+        VarveOperation.put("load/a/tagged/password", "leaked"));
+    assertThat(team.run("tag", "v41", prefix).out()).contains("author: token:limited");
+    assertThat(team.run("tag", "v41", "--prefix=shop/").code()).isEqualTo(4);
+    assertThat(shell.run("get", "shop/fruit/fig", "--revision=v41").err())
+        .contains("TAG_NOT_FOUND");
+    assertThat(team.run("revert", prefix, "--revision=v41").code()).as("nothing differs").isOne();
+    long mixed =
+        client
+            .batch(
+                VarveOperation.put("load/a/tagged/size", "42"), VarveOperation.put("foreign", "1"))
+            .revision();
+    client.put("load/a/tagged/password", "rotated");
+
+    assertThat(shell.run("erase", "load/a/tagged/pasword", "--yes").code()).isOne();
+    assertThat(shell.run("erase", "load/a/tagged/password", "--yes").err())
+        .contains("from now on: v41");
+
+    assertThat(team.run("log", prefix).err()).contains("has gaps");
+    assertThat(team.run("revert", "--commit=" + mixed).err())
+        .contains("403", "only your part")
+        .doesNotContain("foreign");
+    assertThat(team.run("revert", "--commit=" + mixed, prefix, "--dry-run").out())
+        .contains("partial: true");
+    assertThat(team.run("revert", prefix, "--revision=v41").err())
+        .contains(
+            "the key load/a/tagged/password",
+            "varve revert " + prefix + " --revision=v41 --skip-missing");
+    var rest = team.run("revert", prefix, "--revision=v41", "--skip-missing");
+    assertThat(rest.code()).isEqualTo(3);
+    assertThat(rest.out()).contains("changed: 1", "skipped: load/a/tagged/password");
+    assertThat(client.scan(Scan.prefix("load/a/tagged/")))
+        .map(entry -> entry.value().text())
+        .containsExactly("rotated", "41");
+
+    assertThat(team.run("tag", "v41", prefix, "--move").code()).isZero();
+    assertThat(
+            new Api(URI.create(url).getPort())
+                .get("/v1/admin/audit", "Authorization", "Bearer " + ALL)
+                .body())
+        .contains("movedFrom");
+    client.deleteRange(Scan.prefix("load/a/tagged/"));
   }
 }

@@ -53,6 +53,7 @@ final class FeatureModelIT {
     RESTORE_MIRROR,
     REVERT_BESIDE_LOCK_AND_JOB,
     ERASE,
+    RESTORE_BEFORE_ERASURE,
     MOVE_TO_EMPTY_STORE
   }
 
@@ -122,6 +123,15 @@ final class FeatureModelIT {
   }
 
   private void writeAndCompare() {
+    String release = "release " + random.nextInt();
+    model.quiet.put(api.put("/v1/kv/" + StoreModel.QUIET_KEY, release).revision(), release);
+    String tag = "tag-" + random.nextInt(4);
+    model.tags.put(
+        tag,
+        call(api, "/v1/tags", "{\"name\":\"%s\",\"prefix\":\"k/\",\"move\":true}".formatted(tag))
+            .json()
+            .get("revision")
+            .asLong());
     writes().append();
     for (int i = 0; i < 20; i++) {
       writes().any();
@@ -137,6 +147,8 @@ final class FeatureModelIT {
     random.ints(4, 0, revisions.size()).forEach(i -> views.compareAt(revisions.get(i)));
     model.holds.values().forEach(views::compareHeld);
     views.compareAt(revisions.getLast());
+    model.tags.forEach(views::compareTag);
+    model.quiet.forEach(views::compareQuiet);
     views.compareFuture();
     RandomWrites.KEYS.forEach(views::compareHistory);
     awaitMirror("the mirror", () -> Views.scan(mirror, "").equals(model.newest()));
@@ -157,7 +169,8 @@ final class FeatureModelIT {
     switch (event) {
       case HOLD_AND_PRUNE -> holdAndPrune();
       case RELEASE -> release();
-      case ERASE -> erase();
+      case ERASE -> erase(random.nextBoolean() ? "k/" : "k/a/");
+      case RESTORE_BEFORE_ERASURE -> restoreBeforeErasure();
       case REVERT_BESIDE_LOCK_AND_JOB -> revertBesideLockAndJob();
       case RESTART -> start(storeDirectory);
       case RESTORE -> restore();
@@ -191,27 +204,56 @@ final class FeatureModelIT {
     resyncBlockedMirror(saved);
   }
 
-  private void erase() {
+  /** The restored value of one key was erased, and that of the others was not. */
+  private void restoreBeforeErasure() {
+    release();
+    RandomWrites.KEYS.forEach(writes()::put);
+    StoreModel saved = model.copy();
+    String id = call(api, "/v1/admin/checkpoints", "").json().get("id").asString();
+    writes().put("k/a/1");
+    var _ = call(api, "/v1/admin/erase", "{\"prefix\":\"k/a/\"}");
+    writes().put("k/a/2");
+    writes().put("k/b/1");
+    awaitLastWrite("the mirror before a restore");
+
+    Response restored =
+        call(
+            api,
+            "/v1/admin/checkpoints/" + id + "/restore",
+            "{\"storeId\":\"%s\"}".formatted(api.get("/v1/status").storeId()));
+
+    softly.assertThat(restored.body()).contains("their values were erased: k/a/1.");
+    api.delete("/v1/admin/holds/" + api.get("/v1/status").storeId());
+    saved.commit(
+        restored.json().get("ceiling").asLong() + 1, Collections.singletonMap("k/a/1", null));
+    saved.erased("k/a/", api.get("/v1/count").revision());
+    resyncBlockedMirror(saved);
+    erase("k/a/"); // waits until the repeated erasure has trimmed the log
+  }
+
+  private void erase(String prefix) {
     release();
     api.get("/v1/admin/checkpoints")
         .json()
         .findValuesAsString("id")
         .forEach(id -> api.delete("/v1/admin/checkpoints/" + id));
     long revision =
-        call(api, "/v1/admin/erase", "{\"prefix\":\"k/\"}").json().get("revision").asLong();
+        call(api, "/v1/admin/erase", "{\"prefix\":\"%s\"}".formatted(prefix))
+            .json()
+            .get("revision")
+            .asLong();
     await()
         .atMost(ServerProcess.PATIENCE)
         .untilAsserted(
             () -> assertThat(api.get("/v1/admin/erasures").body()).doesNotContain("pending"));
-    for (String key : RandomWrites.KEYS) {
+    for (String key : RandomWrites.KEYS.stream().filter(one -> one.startsWith(prefix)).toList()) {
       softly
           .assertThat(api.get("/v1/history?key=" + key).json().findValuesAsString("value"))
           .as("values of %s after an erasure", key)
           .isSubsetOf(
               Stream.ofNullable(model.newest().get(key)).map(StoreModel.Value::text).toList());
     }
-    model.keptFrom = revision;
-    model.loggedFrom = revision;
+    model.erased(prefix, revision);
   }
 
   private void revertBesideLockAndJob() throws InterruptedException {
@@ -243,7 +285,8 @@ final class FeatureModelIT {
         .atMost(ServerProcess.PATIENCE)
         .until(
             () -> api.get("/v1/status").json().get("openSnapshots").asInt() <= model.holds.size());
-    Response pruned = call(api, "/v1/admin/prune", "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
+    Response pruned =
+        call(api, "/v1/admin/prune", "{\"prefix\":\"k/\",\"keepVersions\":1,\"keepAge\":\"PT0S\"}");
     softly
         .assertThat(holdsVersions && pruned.json().get("complete").asBoolean())
         .as("prune is complete, although a hold keeps versions")

@@ -14,6 +14,8 @@ import tools.jackson.databind.JsonNode;
 
 /** What a store must show: each of its states, by revision. */
 final class StoreModel {
+  static final String QUIET_KEY = "k.config/release";
+
   /** What a key holds. An attribute that it lacks is empty. */
   record Value(String text, String contentType, String expiresAt) {
     static Value of(JsonNode entry) {
@@ -32,7 +34,16 @@ final class StoreModel {
   /** The held revisions, by the id of the hold. */
   final Map<String, Long> holds = new HashMap<>();
 
-  /** Nothing at or after this revision may be pruned, and its commits are in the log. */
+  /** The tagged revisions of {@code k/}, by name. */
+  final Map<String, Long> tags = new TreeMap<>();
+
+  /** For each key, the last revision that has superseded an erased version. */
+  final Map<String, Long> erasedTo = new HashMap<>();
+
+  /** The values of {@link #QUIET_KEY}, by revision. Nothing may ever remove one. */
+  final NavigableMap<Long, String> quiet = new TreeMap<>();
+
+  /** Nothing at or after this revision may be pruned. */
   long keptFrom;
 
   /** The revision at which the log began. */
@@ -48,6 +59,9 @@ final class StoreModel {
     copy.states.clear();
     copy.states.putAll(states);
     copy.holds.putAll(holds);
+    copy.tags.putAll(tags);
+    copy.erasedTo.putAll(erasedTo);
+    copy.quiet.putAll(quiet);
     return copy;
   }
 
@@ -81,5 +95,14 @@ final class StoreModel {
         .filter(state -> state.getValue().written().contains(key))
         .map(Map.Entry::getKey)
         .toList();
+  }
+
+  /** Records an erasure, which has trimmed the log. */
+  void erased(String prefix, long revision) {
+    RandomWrites.KEYS.stream()
+        .filter(key -> key.startsWith(prefix))
+        .forEach(key -> erasedTo.put(key, revision));
+    keptFrom = revision;
+    loggedFrom = revision;
   }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.assertj.core.api.SoftAssertions;
 import tools.jackson.databind.JsonNode;
 
@@ -33,6 +34,7 @@ record Views(int port, StoreModel model, SoftAssertions softly) {
   void compareAt(long revision) {
     Response count = api().get("/v1/count?prefix=k/&revision=" + revision);
     boolean isKept = revision >= model.keptFrom || model.holds.containsValue(revision);
+    compareKeysAt(Long.toString(revision), revision, _ -> !isKept);
     if (count.status() != 200) {
       softly
           .assertThat(count.status())
@@ -52,6 +54,49 @@ record Views(int port, StoreModel model, SoftAssertions softly) {
       changes.json().get("entries").forEach(change -> apply(change, updated));
       softly.assertThat(updated).as("changes since %s", revision).isEqualTo(model.newest());
     }
+  }
+
+  /** Each key has its true value or is refused, and it is refused only where that is allowed. */
+  void compareKeysAt(String point, long revision, Predicate<String> mayBeGone) {
+    for (String key : RandomWrites.KEYS) {
+      Response read = api().get("/v1/entries/" + key + "?revision=" + point);
+      if (read.status() != 410 || !mayBeGone.test(key)) {
+        softly
+            .assertThat(read.body().contains("KEY_NOT_FOUND") ? null : Value.of(read.json()))
+            .as("%s at %s: %s", key, point, read.status())
+            .isEqualTo(model.at(revision).get(key));
+      }
+    }
+  }
+
+  void compareTag(String name, long revision) {
+    compareKeysAt(name, revision, key -> model.erasedTo.getOrDefault(key, 0L) > revision);
+    if (model.erasedTo.values().stream().allMatch(erased -> erased <= revision)) {
+      softly
+          .assertThat(scan(api(), "revision=" + name))
+          .as("scan of %s", name)
+          .isEqualTo(model.at(revision));
+    }
+  }
+
+  void compareQuiet(long revision, String value) {
+    softly
+        .assertThat(
+            api()
+                .get("/v1/entries?prefix=k.config/&revision=" + revision)
+                .json()
+                .findValuesAsString("value"))
+        .as("the quiet prefix at %s", revision)
+        .containsExactly(value);
+    softly
+        .assertThat(
+            api()
+                .get("/v1/revisions/" + revision + "/changes")
+                .json()
+                .at("/differences/0/after/value")
+                .asString(""))
+        .as("the quiet commit %s", revision)
+        .isEqualTo(value);
   }
 
   /** The record of a hold has the held keys, and the commits after it can be watched. */

@@ -42,17 +42,22 @@ public final class Installation implements AutoCloseable {
   private final int proxyPort = FreePorts.find(1).getFirst();
   private final Map<String, ServerProcess> nodes = new ConcurrentHashMap<>();
   private final Path directory;
+  private final String sharedSettings;
   private @Nullable Nginx nginx;
   private List<Integer> clusterPorts = FreePorts.find(NODES.size());
   private int launches;
 
-  private Installation(Path directory) {
+  private Installation(Path directory, String sharedSettings) {
+    this.sharedSettings = sharedSettings;
     this.directory = directory.toAbsolutePath();
   }
 
-  /** Starts the installation in an empty directory, and waits until all nodes are ready. */
-  public static Installation start(Path directory) throws IOException {
-    Installation installation = new Installation(directory);
+  /**
+   * Starts the installation in an empty directory, with more lines of YAML for all nodes, and waits
+   * until all nodes are ready.
+   */
+  public static Installation start(Path directory, String... settings) throws IOException {
+    Installation installation = new Installation(directory, String.join("\n", settings) + "\n");
     try {
       installation.install();
       return installation;
@@ -114,7 +119,7 @@ public final class Installation implements AutoCloseable {
     Path home = Files.createDirectories(directory.resolve(id));
     Files.writeString(
         home.resolve("application.yml"),
-        localized("application.yml") + String.join("\n", settings));
+        localized("application.yml") + sharedSettings + String.join("\n", settings));
     launches++;
     nodes.put(
         id,

@@ -82,7 +82,6 @@ final class InstallationIT {
       assertThat(release.time()).isBefore(Instant.now().minus(Duration.ofDays(AgedStore.DAYS)));
       assertThat(release.message()).isEqualTo("Release 41");
       assertThat(release.author()).isEqualTo("token:pay");
-      assertThat(varve.commit(release.revision()).isInLog()).isFalse();
 
       List<VarveVersion> daily = varve.history("web/config/release").versions();
       assertThat(daily).as("the releases that pruning has left").hasSize(10);

@@ -22,6 +22,7 @@ import org.springframework.util.unit.DataSize;
  * @param advertiseUrl URL of this node's etcd port that clients see in the list of members. By
  *     default, the URL is derived from the address of this node
  * @param maxRequestBytes maximum size of a write request to the etcd API
+ * @param maxTxnOps maximum number of compares in a transaction, and of operations in each branch
  * @param progressNotifyInterval time between two progress notifications to an idle watch
  */
 @ConfigurationProperties("varve.etcd")
@@ -31,9 +32,8 @@ public record EtcdProperties(
     @DefaultValue("etcd/") String prefix,
     @Nullable URI advertiseUrl,
     @DefaultValue("1536KB") DataSize maxRequestBytes,
+    @DefaultValue("128") int maxTxnOps,
     @DefaultValue("30s") Duration progressNotifyInterval) {
-  /** The maximum compares of a transaction, and operations of a branch, as in etcd's default. */
-  public static final int MAX_TXN_OPS = 128;
 
   /** The highest request limit. A request and its rows must fit in a record of the Raft log. */
   private static final DataSize MAX_REQUEST_BYTES = DataSize.ofMegabytes(16);
@@ -46,6 +46,7 @@ public record EtcdProperties(
         prefix,
         "[A-Za-z0-9._/-]{0,31}/",
         "up to 32 letters, digits, '.', '_', '-' or '/', ending with '/'");
+    check.between("max-txn-ops", maxTxnOps, 1, 100_000);
     check.atLeast("max-request-bytes", maxRequestBytes, "1KB");
     check.atLeast("progress-notify-interval", progressNotifyInterval, "100ms");
     if (maxRequestBytes.compareTo(MAX_REQUEST_BYTES) > 0) {

@@ -83,14 +83,11 @@ final class RemovedSettings {
           entry("varve.watch.catch-up-bytes", "The rate is 64 MB a second."));
 
   /**
-   * The settings that stop the start, each with its remedy. Ignoring them would fail transactions
-   * that used to succeed, lose the tips of a chain, let a late retry run twice, or make the range
-   * of a mirror writable.
+   * The settings that stop the start, each with its remedy. Ignoring them would lose the tips of a
+   * chain, let a late retry run twice, or make the range of a mirror writable.
    */
   static final Map<String, String> REFUSED =
       Map.of(
-          "varve.etcd.max-txn-ops",
-              "Remove it once no client sends more than 128 operations in a transaction.",
           "varve.evm.block.coinbase", "Remove it if the zero address may receive the tips.",
           "varve.outcomes.keep-requests", "Rename it to varve.idempotency.keep-requests.",
           "varve.outcomes.keep-transactions", "Rename it to varve.idempotency.keep-transactions.",

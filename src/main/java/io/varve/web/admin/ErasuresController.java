@@ -55,7 +55,7 @@ final class ErasuresController {
     this.transactions = transactions;
     this.options = options;
     this.backup = backup;
-    // An erasure compacts all keys of the etcd API, but must not take their history too.
+    // A single key of the etcd API can be erased, but not a part of a chain.
     this.owned = owned.stream().filter(range -> !range.owner().equals(OwnedRange.ETCD)).toList();
     this.pools = pools;
   }
@@ -66,7 +66,7 @@ final class ErasuresController {
           "Orders every node to remove the old versions of a key or a prefix from"
               + " all its files. The work continues after the response, and `GET"
               + " /v1/admin/erasures` shows when it is done. The commit log is trimmed up"
-              + " to the present, which affects all keys. Requires the role `admin`. With"
+              + " to the present; other keys keep their history. Requires the role `admin`. With"
               + " `all`, the call also requires the role `writer` on the keys.")
   @ApiErrors({ErrorCode.DISK_FULL, ErrorCode.RANGE_IS_MIRRORED, ErrorCode.RANGE_IS_RESERVED})
   @ApiResponse(
@@ -88,11 +88,12 @@ final class ErasuresController {
       request.caller().require(Action.WRITE, keys.range());
     }
     TransactionOptions deletion = isAll ? options.attributedTo(request.attribution()) : null;
-    Erasure erasure = pools.job(() -> job.order(keys.range(), deletion));
+    Erasure.Ordered ordered = pools.job(() -> job.order(keys.range(), deletion));
     return describe(
         new ErasureJob.Status(
-            erasure,
-            List.of(Erasure.Obstacle.work("The nodes are removing the data from their files."))));
+            ordered.erasure(),
+            List.of(Erasure.Obstacle.work("The nodes are removing the data from their files."))),
+        FoundJson.of(ordered));
   }
 
   @Operation(
@@ -103,10 +104,11 @@ final class ErasuresController {
   @ApiResponse(responseCode = "200", description = "The erasures.")
   @GetMapping(path = "/v1/admin/erasures", produces = MediaType.APPLICATION_JSON_VALUE)
   Listing listErasures() {
-    return new Listing(pools.job(job::list).stream().map(this::describe).toList());
+    return new Listing(
+        pools.job(job::list).stream().map(status -> describe(status, null)).toList());
   }
 
-  private ErasureJson describe(ErasureJob.Status status) {
+  private ErasureJson describe(ErasureJob.Status status, @Nullable FoundJson found) {
     Erasure erasure = status.erasure();
     Bytes name = Bytes.of(erasure.range().first());
     return new ErasureJson(
@@ -118,7 +120,8 @@ final class ErasuresController {
         status.obstacles().stream()
             .map(one -> new ObstacleJson(one.kind(), one.name(), one.detail()))
             .toList(),
-        copiesOutside(erasure));
+        copiesOutside(erasure),
+        found);
   }
 
   private List<String> copiesOutside(Erasure erasure) {
@@ -127,7 +130,7 @@ final class ErasuresController {
       copies.add(
           ("The continuous backup at %s contains the data until about %s. The"
                   + " backups of earlier stores at that location contain it until you delete"
-                  + " them. A restore to before revision %s brings the data back.")
+                  + " them. A restore to before revision %s on an empty disk brings the data back.")
               .formatted(
                   backup.location(),
                   backup.forgetsBy(erasure.time()).truncatedTo(ChronoUnit.SECONDS),
@@ -190,7 +193,35 @@ final class ErasuresController {
       @Schema(
               description = "The places where copies remain that Varve cannot erase.",
               example = "[\"Backup files have the data until you delete them.\"]")
-          List<String> copiesOutside) {}
+          List<String> copiesOutside,
+      @Schema(description = "What the keys had; present only in the response to the order.")
+          @Nullable FoundJson found) {}
+
+  @Schema(
+      name = "ErasureFindings",
+      description = "What the keys of an erasure had when it was ordered.")
+  record FoundJson(
+      @Schema(
+              description =
+                  "The number of old values and jobs that are removed. With 0, the name may be"
+                      + " misspelled; files are still cleared of pruned values and finished jobs.",
+              example = "3")
+          long oldValues,
+      @Schema(
+              description = "The number of values that stay, because they are current.",
+              example = "1")
+          long currentValues,
+      @Schema(
+              description = "The names of the tags that refuse the erased keys from now on.",
+              example = "[\"release-41\"]")
+          List<String> tags) {
+    static FoundJson of(Erasure.Ordered ordered) {
+      return new FoundJson(
+          ordered.oldValues(),
+          ordered.currentValues(),
+          ordered.tags().stream().map(tag -> tag.name().text()).sorted().toList());
+    }
+  }
 
   @Schema(
       name = "ErasureObstacle",

@@ -16,6 +16,7 @@ import io.varve.web.limits.WorkPools;
 import io.varve.web.request.ApiRequest;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -104,8 +105,12 @@ final class RestoreGuard {
               .withoutCommits(
                   REPLACING,
                   () -> {
-                    kept.set(preserve(isForced, isBackupIntact));
-                    return stores.whileClosed(work);
+                    return stores.whileClosed(
+                        preserve(isForced, isBackupIntact, kept::set)
+                            ? work
+                            : last ->
+                                checkpoints.keepingReplaced(
+                                    keepFreeBytes(), () -> work.apply(last)));
                   });
         };
     RestoredCheckpoint restored = pools.job(() -> restore.apply(precondition, swap));
@@ -113,28 +118,30 @@ final class RestoreGuard {
   }
 
   /**
-   * Saves the open store in its backup, or else in a checkpoint. Returns the id of that checkpoint,
-   * or null.
+   * Saves the open store in its backup, or else in a checkpoint, whose id {@code onCheckpoint}
+   * receives. Returns false if a forced restore could do neither.
    */
-  private @Nullable String preserve(boolean isForced, boolean isBackupIntact) {
+  private boolean preserve(
+      boolean isForced, boolean isBackupIntact, Consumer<String> onCheckpoint) {
     if (askBackup(ContinuousBackup::catchUp, isForced) && isBackupIntact) {
-      return null;
+      return true;
     }
     try {
-      return stores.store().lastAssigned().equals(Revision.ZERO)
-          ? null
-          : checkpoints.create(CheckpointOrigin.MANUAL).id();
+      if (!stores.store().lastAssigned().equals(Revision.ZERO)) {
+        onCheckpoint.accept(checkpoints.create(CheckpointOrigin.MANUAL).id());
+      }
+      return true;
     } catch (StoreException e) {
       if (isForced) {
         log.warn(
-            "The forced restore gives up the open store, because no checkpoint can be created. {}",
-            e.detail());
-        return null;
+            "The forced restore continues, although no checkpoint can be created. {}", e.detail());
+        return false;
       }
       throw StoreErrors.of(
           ErrorCode.PRECONDITION_FAILED,
           ("No checkpoint of the open store can be created, so this restore could not be undone."
-                  + " Nothing was changed. %s To give up the open store, add --force (force=true).")
+               + " Nothing was changed. %s To restore anyway, add --force (force=true); the files"
+               + " of the open store are then kept if there is room.")
               .formatted(e.detail()));
     }
   }

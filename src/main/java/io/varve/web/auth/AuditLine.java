@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 @Schema(
     description =
         "A line of the audit log. It records a call that requires the role"
-            + " `operator` or `admin`, or a call that was refused.")
+            + " `operator` or `admin`, a change of a tag, or a call that was refused.")
 record AuditLine(
     @Schema(
             description = "The reason for the line: `admin` or `refused`.",
@@ -28,7 +28,7 @@ record AuditLine(
         @Nullable String path,
     @Schema(
             description =
-                "The action that was refused, or `operate` or `administer` for a call"
+                "The action that was refused, or `write`, `operate` or `administer` for a call"
                     + " that was allowed. Omitted if the call failed before it was authorized.",
             example = "administer")
         @Nullable String action,

@@ -178,6 +178,7 @@ public final class AuditLog implements ApiFilter {
         }
       }
     }
+    all.putAll(request.caller().auditedFacts());
     all.replaceAll((_, value) -> truncate(value));
     return all.isEmpty() ? null : all;
   }

@@ -60,7 +60,7 @@ public final class EntryResponseWriter {
    * if the query has {@code whole}, RANGE_NOT_WHOLE while a mirror copies the key.
    */
   Entry read(HttpServletResponse response, Key key, QueryParameters query) {
-    ReadPoint point = query.readPoint();
+    ReadPoint point = query.readPoint(KeyRange.single(key));
     boolean whole = query.flag("whole");
     Function<ReadView, Entry> read =
         view -> {

@@ -5,10 +5,12 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
+import io.varve.model.HistoryErrors;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
+import io.varve.model.StoreException;
 import io.varve.model.history.RevertSummary;
-import io.varve.mvcc.read.SnapshotDiff;
+import io.varve.mvcc.read.CommitReader;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.RevertRequest;
@@ -23,6 +25,7 @@ import io.varve.web.data.write.RevisionPlaceholder;
 import io.varve.web.data.write.WriteCommand;
 import io.varve.web.data.write.WriteExecutor;
 import io.varve.web.data.write.WriteResponse;
+import io.varve.web.json.BoundsJson;
 import io.varve.web.json.Bytes;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
@@ -80,6 +83,8 @@ final class RevertController {
   @ApiErrors({
     ErrorCode.PRECONDITION_FAILED,
     ErrorCode.NOT_FOUND,
+    ErrorCode.TAG_NOT_FOUND,
+    ErrorCode.UNSAFE_REVERT,
     ErrorCode.KEY_TOO_LARGE,
     ErrorCode.VALUE_TOO_LARGE,
     ErrorCode.REVISION_IN_FUTURE,
@@ -98,12 +103,11 @@ final class RevertController {
   void revertRange(ApiRequest request, HttpServletResponse response, @RequestBody RevertJson body)
       throws IOException {
     RevertRequest.OfCommit ofCommit = body.toCommitRequest();
-    List<Operation> revert =
-        List.of(
-            new Operation.Revert(
-                ofCommit == null
-                    ? body.toStateRequest()
-                    : narrow(ofCommit, body.selectsAll(), request)));
+    Scope scope =
+        ofCommit == null
+            ? new Scope(body.toStateRequest(), false, false)
+            : narrow(ofCommit, request);
+    List<Operation> revert = List.of(new Operation.Revert(scope.request));
     request.caller().requireOperations(revert);
     ByteBudget.Share share = request.budget();
     long bodyBytes = share.bytes();
@@ -120,8 +124,7 @@ final class RevertController {
             work,
             share,
             bodyBytes,
-            Boolean.TRUE.equals(body.dryRun()),
-            ofCommit != null && transactions.commitReader().hasJobs(ofCommit.commit()),
+            scope,
             WorkPools.isLarge(share, revert)));
   }
 
@@ -131,8 +134,7 @@ final class RevertController {
       ConditionalTxn work,
       ByteBudget.Share share,
       long bodyBytes,
-      boolean isDryRun,
-      boolean hasJobs,
+      Scope scope,
       boolean isLarge)
       implements WriteCommand.InNewTransaction<RevertSummary> {
     @Override
@@ -143,40 +145,48 @@ final class RevertController {
 
     @Override
     public WriteResponse toResponse(RevertSummary summary, long revision, long durable) {
-      return WriteResponse.ok(RevertResponse.of(summary, isDryRun, hasJobs, revision, durable));
+      return WriteResponse.ok(RevertResponse.of(summary, scope, revision, durable));
     }
   }
+
+  /** A request, with the parts of its commit that it leaves as they are. */
+  private record Scope(RevertRequest request, boolean hasJobs, boolean isPartial) {}
 
   /**
    * Narrows a request to the keys of its commit, so that the caller needs rights on those keys
-   * only. A refusal names the requested range, because the caller may not be allowed to know the
-   * commit's keys.
-   *
-   * @param skipsPruned whether to leave out the keys whose history is gone at that commit
+   * only.
    */
-  private RevertRequest narrow(
-      RevertRequest.OfCommit asked, boolean skipsPruned, ApiRequest request) {
+  private Scope narrow(RevertRequest.OfCommit asked, ApiRequest request) {
     Caller caller = request.caller();
     Action action = asked.isDryRun() ? Action.READ : Action.WRITE;
     caller.requireSome(action);
-    KeyRanges keys = bulkheads.read(() -> pools.work(() -> keysOf(asked, skipsPruned)));
-    for (Action needed : List.of(Action.READ, action)) {
-      if (!keys.ranges().stream().allMatch(range -> caller.principal().allows(needed, range))) {
-        asked.keys().ranges().forEach(range -> caller.require(needed, range));
-      }
-    }
+    CommitReader commits = transactions.commitReader();
+    KeyRanges all =
+        bulkheads.read(() -> pools.work(() -> commits.keysOf(asked.commit(), KeyRanges.ALL)));
+    KeyRanges keys = all.intersection(asked.keys());
+    requireRights(caller, Action.READ, asked, keys);
+    requireRights(caller, action, asked, keys);
     request.budget().add(keys.ranges().stream().mapToLong(KeyRange::heapBytes).sum());
-    return new RevertRequest.OfCommit(keys, asked.commit(), asked.isDryRun());
+    boolean mayKnow = !keys.isEmpty() || caller.principal().allows(Action.READ, KeyRange.ALL);
+    return new Scope(
+        new RevertRequest.OfCommit(keys, asked.commit(), asked.options()),
+        mayKnow && commits.hasJobs(asked.commit()),
+        mayKnow && !keys.equals(all));
   }
 
-  private KeyRanges keysOf(RevertRequest.OfCommit asked, boolean skipsPruned) {
-    KeyRanges keys = transactions.commitReader().keysOf(asked.commit(), asked.keys());
-    if (!skipsPruned) {
-      return keys;
+  /** A refusal names the requested range, because the caller may not know the commit's keys. */
+  private static void requireRights(
+      Caller caller, Action action, RevertRequest.OfCommit asked, KeyRanges keys) {
+    KeyRanges granted = caller.principal().of(action);
+    if (!keys.minus(granted).isEmpty()) {
+      try {
+        asked.keys().ranges().forEach(range -> caller.require(action, range));
+      } catch (StoreException e) {
+        throw keys.intersection(granted).isEmpty()
+            ? e
+            : HistoryErrors.commitBeyondGrants(e, asked.commit(), granted);
+      }
     }
-    KeyRanges retained =
-        keys.intersection(transactions.diffOfCommit(asked.commit(), SnapshotDiff::exactKeys));
-    return retained.isEmpty() ? keys : retained;
   }
 
   @Schema(description = "A summary of the writes of a revert.")
@@ -221,9 +231,27 @@ final class RevertController {
               description =
                   "The first 20 keys that the revert would write; present only for a dry run.",
               example = "[\"config/timeout\"]")
-          @Nullable List<Bytes> firstKeys) {
-    static RevertResponse of(
-        RevertSummary summary, boolean isDryRun, boolean hasJobs, long revision, long durable) {
+          @Nullable List<Bytes> firstKeys,
+      @Schema(
+              description =
+                  "True if the undone commit may also have changed keys outside of the requested"
+                      + " range, which stay; otherwise omitted.",
+              example = "true")
+          @Nullable Boolean partial,
+      @Schema(
+              description =
+                  "The first 100 ranges that `skipMissing` has left out; omitted if there are"
+                      + " none.")
+          @Nullable List<BoundsJson> skipped,
+      @Schema(
+              description = "The number of all such ranges; omitted if there are none.",
+              example = "1")
+          @Nullable Integer skippedRanges) {
+    private static final int LISTED_RANGES = 100;
+
+    private static RevertResponse of(
+        RevertSummary summary, Scope scope, long revision, long durable) {
+      List<KeyRange> skipped = summary.skipped().ranges();
       return new RevertResponse(
           revision,
           durable,
@@ -232,10 +260,15 @@ final class RevertController {
           summary.changed(),
           summary.removed(),
           summary.leftAlone(),
-          (hasJobs && summary.keys() > 0) ? true : null,
+          scope.hasJobs ? true : null,
           summary.bytes(),
           summary.isTooLarge() ? true : null,
-          isDryRun ? summary.firstKeys().stream().map(Bytes::of).toList() : null);
+          scope.request.isDryRun() ? summary.firstKeys().stream().map(Bytes::of).toList() : null,
+          scope.isPartial ? true : null,
+          skipped.isEmpty()
+              ? null
+              : skipped.stream().limit(LISTED_RANGES).map(BoundsJson::of).toList(),
+          skipped.isEmpty() ? null : skipped.size());
     }
   }
 }

@@ -5,19 +5,22 @@ import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
+import io.varve.model.history.TagName;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.RevertRequest;
 import io.varve.web.data.DeleteRangeJson.BoundReader;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.json.Bytes;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
 @Schema(
     name = "Revert",
     description =
-        "The range to revert, and its earlier state as `revision` or `at`."
+        "The range to revert, and its earlier state as `revision`, `tag` or `at`."
             + " Alternatively, a `commit` to undo.")
 record RevertJson(
     @Schema(description = "Only keys that begin with this prefix.", example = "config/")
@@ -32,13 +35,15 @@ record RevertJson(
     @Schema(
             description =
                 "`true` reverts every key. Required if the prefix is empty or missing and"
-                    + " there are no bounds. Together with `commit`, `true` skips the keys"
-                    + " whose history at that commit is pruned or erased; without it, such keys"
-                    + " cause a 410 response.",
+                    + " there are no bounds.",
             example = "false")
         @Nullable Boolean whole,
     @Schema(description = "The revision to go back to.", minimum = "0", example = "905")
         @Nullable Long revision,
+    @Schema(
+            description = "The tag to go back to. Its prefix must have all keys of the range.",
+            example = "release-41")
+        @Nullable String tag,
     @Schema(
             description =
                 "The time to go back to (RFC 3339); not before the first commit of the store.",
@@ -61,7 +66,17 @@ record RevertJson(
             example = "912")
         @Nullable Long ifUnchangedSince,
     @Schema(description = "Counts the writes, and changes nothing.", example = "false")
-        @Nullable Boolean dryRun) {
+        @Nullable Boolean dryRun,
+    @Schema(
+            description =
+                "Leaves out the keys whose earlier state is pruned or erased, and lists them as"
+                    + " `skipped`. Without it, such keys cause a 410 response.",
+            example = "false")
+        @Nullable Boolean skipMissing,
+    @Schema(
+            description = "Also writes the Kubernetes objects that cause `UNSAFE_REVERT`.",
+            example = "false")
+        @Nullable Boolean force) {
 
   /**
    * Returns the revert of one commit, for all keys of the range; null if the body names no commit.
@@ -69,17 +84,16 @@ record RevertJson(
   RevertRequest.@Nullable OfCommit toCommitRequest() {
     if (commit == null) {
       return null;
-    } else if (revision != null || at != null || ifUnchangedSince != null) {
+    } else if (revision != null || at != null || tag != null || ifUnchangedSince != null) {
       throw StoreErrors.malformed(
-          "commit", "Give commit without revision, at and ifUnchangedSince.");
+          "commit", "Give commit without revision, tag, at and ifUnchangedSince.");
     }
     boolean hasRange = prefix != null || start != null || end != null;
     KeyRanges keys = KeyRanges.of(List.of(hasRange || selectsAll() ? range() : KeyRange.ALL));
-    return new RevertRequest.OfCommit(
-        keys, FieldValidation.revision("commit", commit), Boolean.TRUE.equals(dryRun));
+    return new RevertRequest.OfCommit(keys, FieldValidation.revision("commit", commit), options());
   }
 
-  boolean selectsAll() {
+  private boolean selectsAll() {
     return Boolean.TRUE.equals(whole);
   }
 
@@ -88,7 +102,7 @@ record RevertJson(
         ifUnchangedSince == null
             ? null
             : FieldValidation.revision("ifUnchangedSince", ifUnchangedSince);
-    return new RevertRequest.ToState(range(), target(), since, Boolean.TRUE.equals(dryRun));
+    return new RevertRequest.ToState(range(), target(), since, options());
   }
 
   private KeyRange range() {
@@ -110,13 +124,30 @@ record RevertJson(
   }
 
   private ReadPoint target() {
-    if (revision != null && at == null) {
-      return new ReadPoint.AtRevision(FieldValidation.revision("revision", revision));
-    } else if (revision == null && at != null) {
-      return new ReadPoint.AtTime(FieldValidation.time("at", at));
+    ReadPoint state = stateOf(revision, tag, at, range());
+    if (state == null) {
+      throw StoreErrors.malformed(
+          "revision",
+          "Give revision, tag or at: the state to go back to. Or give the commit to take back.");
     }
-    throw StoreErrors.malformed(
-        "revision",
-        "Give either revision or at: the state to go back to. Or give the commit to take back.");
+    return state;
+  }
+
+  /** Returns the state of {@code keys} that one of three fields names, or null if none does. */
+  static @Nullable ReadPoint stateOf(
+      @Nullable Long revision, @Nullable String tag, @Nullable String at, KeyRange keys) {
+    if (Stream.of(revision, tag, at).filter(Objects::nonNull).count() > 1) {
+      throw StoreErrors.malformed("revision", "Give only one of revision, tag and at.");
+    } else if (revision != null) {
+      return new ReadPoint.AtRevision(FieldValidation.revision("revision", revision));
+    } else if (tag != null) {
+      return new ReadPoint.AtTag(new TagName(tag), keys);
+    }
+    return at == null ? null : new ReadPoint.AtTime(FieldValidation.time("at", at));
+  }
+
+  private RevertRequest.Options options() {
+    return new RevertRequest.Options(
+        Boolean.TRUE.equals(dryRun), Boolean.TRUE.equals(skipMissing), Boolean.TRUE.equals(force));
   }
 }

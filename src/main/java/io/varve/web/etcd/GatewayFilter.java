@@ -21,7 +21,6 @@ import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.HttpHeaders;
 
 /**
  * Serves the paths of the {@link JsonGateway}. This filter runs before the authentication of the
@@ -78,9 +77,7 @@ public final class GatewayFilter implements ApiFilter {
     @Override
     public Credentials credentials() {
       return new Credentials(
-          Credentials.tokenOf(header(HttpHeaders.AUTHORIZATION)),
-          certificate(),
-          request.getRemoteAddr());
+          Credentials.tokenOf(tokenHeader()), certificate(), request.getRemoteAddr());
     }
 
     /** Returns the caller's certificate, ignoring the certificate of a browser or a forwarder. */

@@ -25,6 +25,7 @@ public final class HttpStatuses {
           KEY_NOT_FOUND,
           TRANSACTION_NOT_FOUND,
           HOLD_NOT_FOUND,
+          TAG_NOT_FOUND,
           CHECKPOINT_NOT_FOUND,
           BACKUP_NOT_FOUND ->
           HttpStatus.NOT_FOUND;
@@ -38,6 +39,7 @@ public final class HttpStatuses {
           JOB_LOST,
           LOCK_LOST,
           JOB_RUNNING,
+          UNSAFE_REVERT,
           CHECKPOINT_DAMAGED,
           BACKUP_DAMAGED,
           UNKNOWN_FORMAT ->

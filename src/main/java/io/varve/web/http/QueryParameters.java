@@ -6,6 +6,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
+import io.varve.model.history.TagName;
 import io.varve.txn.ReadPoint;
 import java.time.Instant;
 import java.util.HashMap;
@@ -152,9 +153,16 @@ public final class QueryParameters {
     return Long.parseLong(text);
   }
 
+  /** Returns the tag that a parameter has in place of a revision, or null. */
+  public @Nullable TagName tag(String name) {
+    String text = values.get(name);
+    return text != null && TagName.isValid(text) ? new TagName(text) : null;
+  }
+
+  /** Returns the parameter {@code revision}, or null if it is missing or is a tag. */
   public @Nullable Revision revision() {
     String text = values.get(REVISION);
-    return text == null ? null : revision(REVISION, text);
+    return text == null || tag(REVISION) != null ? null : revision(REVISION, text);
   }
 
   /** The revision in a parameter that is given. */
@@ -171,37 +179,46 @@ public final class QueryParameters {
     return new Revision(number);
   }
 
-  /** Returns which state the request wants to read. */
-  public ReadPoint readPoint() {
+  /** Returns which state of {@code keys} the request wants to read. */
+  public ReadPoint readPoint(KeyRange keys) {
     Revision revision = revision();
     Instant at = instant("at");
-    if (revision != null && at != null) {
+    if (has(REVISION) && at != null) {
       throw StoreErrors.malformed("at", "Give revision or at, not both.");
     }
     if (revision != null) {
       return new ReadPoint.AtRevision(revision);
     }
+    TagName tag = tag(REVISION);
+    if (tag != null) {
+      return new ReadPoint.AtTag(tag, keys);
+    }
     return at == null ? ReadPoint.LATEST : new ReadPoint.AtTime(at);
   }
 
-  /** Returns the state that a parameter names by a revision or a time, or null if it is missing. */
-  public @Nullable ReadPoint revisionOrTime(String name) {
+  /**
+   * Returns the state that a parameter names by a revision, a tag or a time, or null if it is
+   * missing.
+   */
+  public @Nullable ReadPoint state(String name) {
     String text = values.get(name);
     if (text == null) {
       return null;
+    } else if (TagName.isValid(text)) {
+      return new ReadPoint.AtTag(new TagName(text), range());
     } else if (text.indexOf(':') >= 0) {
       return new ReadPoint.AtTime(FieldValidation.time(name, text.replace(' ', '+')));
     } else if (text.isEmpty() || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
       throw StoreErrors.malformed(
-          name, "This must be a revision, or a time such as 2026-01-01T00:00:00Z.");
+          name, "This must be a revision, a tag, or a time such as 2026-01-01T00:00:00Z.");
     }
     return new ReadPoint.AtRevision(revision(name, text));
   }
 
   /** Throws {@code MALFORMED_REQUEST} if both are times and {@code from} is after {@code to}. */
   public void requireTimesInOrder(String from, String to) {
-    if (revisionOrTime(from) instanceof ReadPoint.AtTime(Instant start)
-        && revisionOrTime(to) instanceof ReadPoint.AtTime(Instant end)
+    if (state(from) instanceof ReadPoint.AtTime(Instant start)
+        && state(to) instanceof ReadPoint.AtTime(Instant end)
         && start.isAfter(end)) {
       throw HistoryErrors.invertedPeriod(start, end);
     }

@@ -132,11 +132,24 @@ public final class ApiParams {
   @Retention(RetentionPolicy.RUNTIME)
   public @interface Page {}
 
+  /** An operation that compares two states, of which a part may be gone. */
+  @Parameter(
+      name = "skipMissing",
+      description =
+          "Leaves out the keys whose history is pruned or erased. Without it, a 410 response names"
+              + " those keys. Repeat it for each page.",
+      schema = @Schema(type = "boolean", defaultValue = "false"),
+      example = "false")
+  @Target(ElementType.METHOD)
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface SkipMissing {}
+
   /** An operation that can read the past. */
   @Parameter(
       name = "revision",
-      description = "Reads the store as of this revision. Cannot be combined with `at`.",
-      schema = @Schema(type = "integer", format = "int64", minimum = "0"),
+      description =
+          "Reads the store as of this revision, or of a tag whose prefix has all requested keys."
+              + " Cannot be combined with `at`.",
       example = "905")
   @Parameter(
       name = "at",
@@ -178,6 +191,7 @@ public final class ApiParams {
     ErrorCode.REVISION_IN_FUTURE,
     ErrorCode.REVISION_PRUNED,
     ErrorCode.REVISION_LOST,
+    ErrorCode.TAG_NOT_FOUND,
     ErrorCode.RANGE_NOT_WHOLE
   })
   @Target(ElementType.METHOD)

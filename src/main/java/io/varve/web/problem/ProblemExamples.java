@@ -4,8 +4,10 @@ import static io.varve.model.LimitErrors.tooLarge;
 
 import io.varve.model.AccessErrors;
 import io.varve.model.ErrorCode;
+import io.varve.model.HistoryErrors;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.LimitErrors;
 import io.varve.model.MirrorErrors;
 import io.varve.model.MirroredRange;
@@ -82,6 +84,7 @@ final class ProblemExamples implements ProblemCatalog {
           "/v1/transactions/" + TRANSACTION_ID;
       case INVALID_PAGE_TOKEN -> "/v1/entries";
       case JOB_RUNNING -> "/v1/admin/flush";
+      case UNSAFE_REVERT -> "/v1/revert";
       case HOLD_NOT_FOUND -> "/v1/admin/holds/3f2a9c01d4e5b678";
       case CHECKPOINT_NOT_FOUND -> "/v1/admin/checkpoints/" + CHECKPOINT_ID;
       case CHECKPOINT_DAMAGED -> "/v1/admin/checkpoints/" + CHECKPOINT_ID + "/restore";
@@ -107,6 +110,10 @@ final class ProblemExamples implements ProblemCatalog {
       case KEY_NOT_FOUND -> StoreErrors.keyNotFound(KEY, NEWEST);
       case TRANSACTION_NOT_FOUND -> TransactionErrors.transactionNotFound();
       case HOLD_NOT_FOUND -> StoreErrors.holdNotFound();
+      case TAG_NOT_FOUND -> HistoryErrors.tagNotFound("release-41", KeyRange.single(KEY));
+      case UNSAFE_REVERT ->
+          HistoryErrors.unsafeRevert(
+              Key.of("etcd/k//registry/deployments/shop/web"), "The object has another UID now.");
       case CHECKPOINT_NOT_FOUND -> StoreErrors.checkpointNotFound();
       case CHECKPOINT_DAMAGED ->
           StoreErrors.checkpointDamaged(CHECKPOINT_ID, "File db/000012.sst was changed.");
@@ -120,7 +127,8 @@ final class ProblemExamples implements ProblemCatalog {
       case TRANSACTION_BUSY -> TransactionErrors.transactionBusy();
       case IDEMPOTENCY_IN_PROGRESS -> TransactionErrors.idempotencyInProgress(1000);
       case JOB_RUNNING -> StoreErrors.jobRunning("flush");
-      case REVISION_PRUNED -> StoreErrors.revisionPruned(new Revision(3), SNAPSHOT);
+      case REVISION_PRUNED ->
+          HistoryErrors.pruned(new Revision(3), KeyRanges.of(KeyRange.single(KEY)), SNAPSHOT);
       case REVISION_LOST -> StoreErrors.revisionLost(new Revision(910), SNAPSHOT, NEWEST);
       case TRANSACTION_EXPIRED -> TransactionErrors.transactionExpired(10_000);
       case TRANSACTION_FINISHED -> TransactionErrors.transactionFinished("COMMITTED");

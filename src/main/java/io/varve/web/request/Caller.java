@@ -12,7 +12,9 @@ import io.varve.txn.coordination.CoordinationStep;
 import io.varve.txn.interactive.TransactionRef;
 import io.varve.txn.ops.Condition;
 import io.varve.txn.ops.Operation;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The caller of a request, with their rights. Used by the thread of the request alone. */
@@ -26,6 +28,7 @@ public final class Caller {
   private boolean isAuthorizationChecked;
   private @Nullable Action adminAction;
   private @Nullable Denial denial;
+  private Map<String, String> auditedFacts = Map.of();
 
   /**
    * A denied action.
@@ -87,6 +90,22 @@ public final class Caller {
       recordDenial(action, KeyRange.ALL);
       throw AccessErrors.forbidden(action.verb());
     }
+  }
+
+  /** Requires like {@link #require(Action, KeyRange)}, for a call that the audit log records. */
+  public void requireAudited(Action action, KeyRange range) {
+    adminAction = action;
+    require(action, range);
+  }
+
+  /** Adds a fact that only the store knew to the parameters in the audit log. */
+  public void audit(String name, Object value) {
+    auditedFacts = new HashMap<>(auditedFacts);
+    auditedFacts.put(name, value.toString());
+  }
+
+  public Map<String, String> auditedFacts() {
+    return auditedFacts;
   }
 
   /** Throws {@code FORBIDDEN} unless the caller may administer the service. */

@@ -1,12 +1,16 @@
 package io.varve.web.transactions;
 
 import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.model.KeyRange;
 import io.varve.model.StoreErrors;
+import io.varve.model.history.TagName;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.http.FieldValidation;
+import io.varve.web.json.Bytes;
+import io.varve.web.request.Caller;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +37,12 @@ record BeginRequest(
                     + " newest.",
             example = "905")
         @Nullable Long revision,
+    @Schema(description = "The tag to read, instead of `revision`.", example = "release-41")
+        @Nullable String tag,
+    @Schema(
+            description = "The prefix for which `tag` is looked up; by default, all keys.",
+            example = "config/")
+        @Nullable Bytes tagPrefix,
     @Schema(
             description =
                 "Operations to run as soon as the transaction begins, which saves a"
@@ -40,7 +50,8 @@ record BeginRequest(
         @Nullable List<@Nullable OperationJson> operations,
     // For client libraries: the commit will have a Varve-Call-Id, and needs no outcome record.
     @Schema(hidden = true) @Nullable Boolean numbered) {
-  static final BeginRequest DEFAULTS = new BeginRequest(null, null, null, null, null, null, null);
+  static final BeginRequest DEFAULTS =
+      new BeginRequest(null, null, null, null, null, null, null, null, null);
 
   TransactionOptions options(TransactionOptions defaults) {
     TransactionOptions chosen =
@@ -60,7 +71,17 @@ record BeginRequest(
     return isolation == null ? defaults.isolation() : isolation;
   }
 
-  ReadPoint point() {
+  ReadPoint point(Caller caller) {
+    if (tag != null && revision == null) {
+      KeyRange keys =
+          tagPrefix == null || tagPrefix.isEmpty()
+              ? KeyRange.ALL
+              : KeyRange.prefix(tagPrefix.toKey("tagPrefix"));
+      caller.requireReader(keys);
+      return new ReadPoint.AtTag(new TagName(tag), keys);
+    } else if (tag != null || tagPrefix != null) {
+      throw StoreErrors.malformed("tag", "Give either revision, or tag with its tagPrefix.");
+    }
     return revision == null
         ? ReadPoint.LATEST
         : new ReadPoint.AtRevision(FieldValidation.revision("revision", revision));

@@ -86,6 +86,7 @@ final class TransactionsController {
     ErrorCode.TOO_MANY_TRANSACTIONS,
     ErrorCode.TRANSACTION_EXPIRED,
     ErrorCode.REVISION_IN_FUTURE,
+    ErrorCode.TAG_NOT_FOUND,
     ErrorCode.REVISION_PRUNED,
     ErrorCode.REVISION_LOST
   })
@@ -133,8 +134,9 @@ final class TransactionsController {
     TurnRequest turn = TurnHeaders.parse(request, caller);
     TransactionRegistry registry = transactions.interactive();
     return turn == null
-        ? registry.begin(caller.id(), chosen, begin.point(), isNumbered)
-        : registry.beginInTurn(caller.id(), chosen, begin.point(), isNumbered, turn);
+        ? registry.begin(caller.id(), chosen, begin.point(request.caller()), isNumbered)
+        : registry.beginInTurn(
+            caller.id(), chosen, begin.point(request.caller()), isNumbered, turn);
   }
 
   /** Runs the first operations, and rolls back on an error, because the client gets no id. */

@@ -87,9 +87,11 @@ final class WatchController {
   @Parameter(
       name = "after",
       description =
-          "Starts with the first commit after this position: a revision, the id of an event"
+          "Starts with the first commit after this position: a revision, a tag, the id of an event"
               + " (`<store id>-<revision>`), or `oldest`. By default, the watch starts with the"
-              + " next commit.",
+              + " next commit. Commits that have left the commit log come from the retained"
+              + " versions, without `label`, `transactionId` and `expired`; a deleted range is then"
+              + " a delete of each key, and a renewal is a put.",
       example = "913")
   @Parameter(
       name = "snapshot",
@@ -138,6 +140,7 @@ final class WatchController {
     ErrorCode.RANGE_IS_MIRRORED,
     ErrorCode.RANGE_NOT_WHOLE,
     ErrorCode.KEY_TOO_LARGE,
+    ErrorCode.TAG_NOT_FOUND,
     ErrorCode.REVISION_IN_FUTURE,
     ErrorCode.REVISION_PRUNED,
     ErrorCode.REVISION_LOST

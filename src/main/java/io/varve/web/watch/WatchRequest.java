@@ -5,6 +5,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
+import io.varve.model.history.TagName;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.request.ApiRequest;
@@ -53,6 +54,9 @@ record WatchRequest(
      *     it
      */
     record After(Revision revision, @Nullable StoreId storeId) implements Start {}
+
+    /** With the first commit after a tagged state. */
+    record AfterTag(TagName name) implements Start {}
   }
 
   /** Reads the query and {@code Last-Event-ID}. Throws MALFORMED_REQUEST. */
@@ -98,6 +102,10 @@ record WatchRequest(
     }
     if (snapshot) {
       throw StoreErrors.malformed("snapshot", "Give snapshot or after, not both.");
+    }
+    TagName tag = query.tag("after");
+    if (tag != null) {
+      return new Start.AfterTag(tag);
     }
     return after.equals("oldest") ? new Start.Oldest() : after("after", after);
   }

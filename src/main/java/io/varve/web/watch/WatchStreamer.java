@@ -74,7 +74,7 @@ final class WatchStreamer {
       ApiRequest request, WatchRequest watch, Identity caller, ChangeFeed feed, WatchOutput out) {
 
     Revision start = startRevision(watch, feed);
-    try (Watcher watcher = watch(feed, watch.range(), start)) {
+    try (Watcher watcher = watch(feed, watch, start)) {
       // Not for a mirror that resumes: it could keep the same part forever, an hour at a time.
       if (watch.mirror() != null && watch.start() instanceof WatchRequest.Start.Snapshot) {
         watcher.pinLog();
@@ -105,6 +105,8 @@ final class WatchStreamer {
     return switch (watch.start()) {
       case WatchRequest.Start.Now _, WatchRequest.Start.Snapshot _ -> feed.newest();
       case WatchRequest.Start.Oldest _ -> feed.oldest();
+      case WatchRequest.Start.AfterTag tag ->
+          transactions.tags().find(tag.name(), watch.range()).revision();
       case WatchRequest.Start.After(Revision revision, var storeId) -> {
         var open = transactions.storeId();
         if (storeId != null && !storeId.equals(open)) {
@@ -115,9 +117,16 @@ final class WatchStreamer {
     };
   }
 
-  private Watcher watch(ChangeFeed feed, KeyRange range, Revision after) {
+  private Watcher watch(ChangeFeed feed, WatchRequest watch, Revision after) {
     try {
-      return pools.workIf(after.compareTo(feed.oldest()) < 0, () -> feed.watch(range, after));
+      // A mirror needs the labels of commits, which only the log has. It copies the range again.
+
+      return pools.workIf(
+          after.compareTo(feed.oldest()) < 0,
+          () ->
+              watch.mirror() == null
+                  ? feed.watchWithHistory(watch.range(), after)
+                  : feed.watch(watch.range(), after));
     } catch (StoreException e) {
       throw withRemedy(e);
     }

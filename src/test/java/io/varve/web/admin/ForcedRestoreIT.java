@@ -11,7 +11,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.TestPropertySource;
 import tools.jackson.databind.JsonNode;
 
-/** A forced restore gives up the store that it replaces only if that store cannot be saved. */
+/** A forced restore keeps the store that it replaces, in a checkpoint or else as files. */
 @VarveServer
 @TestPropertySource(properties = "override.ReopenSettings.firstPause=1h")
 final class ForcedRestoreIT {
@@ -39,7 +39,9 @@ final class ForcedRestoreIT {
     assertThat(restore(api, checkpoint, false).body()).contains("could not be undone");
     assertThat(api.get("/v1/kv/a").body()).isEqualTo("new");
 
-    assertThat(restore(api, checkpoint, true).json().has("replacedCheckpoint")).isFalse();
+    assertThat(restore(api, checkpoint, true).body())
+        .doesNotContain("replacedCheckpoint")
+        .contains("The replaced store is kept in replaced/");
     assertThat(api.get("/v1/kv/a").body()).isEqualTo("old");
   }
 

@@ -73,6 +73,9 @@ final class DataApiBeansIT {
       diff GET /v1/diff?from={revision}
       timeline GET /v1/timeline
       log GET /v1/log
+      tags POST /v1/tags {"name":"a","prefix":"k"}
+      tags GET /v1/tags
+      tags DELETE /v1/tags?name=a&prefix=k
       commitReader GET /v1/revisions/{revision}
       diffOfCommit GET /v1/revisions/{revision}/changes
       feed GET /v1/watch

@@ -2,6 +2,7 @@ package io.varve.web.etcd;
 
 import static io.varve.web.etcd.EtcdClient.bytes;
 import static io.varve.web.etcd.EtcdClient.errorOf;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
@@ -329,5 +330,18 @@ final class CallerIsolationIT {
 
     assertThat(RawHttp.send(node.httpPort(), request).status()).isEqualTo(400);
     assertThat(output.getAll()).doesNotContain("the-secret");
+  }
+
+  @Test
+  void gateway_takesTheTokenAsGrpcMetadata() {
+    byte[] range = "{\"key\":\"YQ==\"}".getBytes(UTF_8);
+    assertThat(
+            Stream.of("root", "wrong")
+                .map(
+                    token ->
+                        node.api()
+                            .send("POST", "/v3/kv/range", range, "Grpc-Metadata-Token", token)
+                            .status()))
+        .containsExactly(200, 401);
   }
 }

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /** Reverts, imports and erasures of the keys of the etcd API. Each test has a folder of its own. */
@@ -71,6 +73,46 @@ final class EtcdRevertIT {
     model.run(400, etcd, this::revert);
 
     assertThat(model.revertedKeys()).isGreaterThan(50);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+"""
+a | k8s:enc:aescbc:v1:k1:x | k8s:enc:aescbc:v1:k2:y | the encryption key aescbc:v1:k1
+b | {"apiVersion":"v1","metadata":{"uid":"1"}} | k8s:enc:kms:v2:vault:y | no encryption
+c | {"apiVersion":"v1","metadata":{"uid":"1"}} | {"apiVersion":"v1","metadata":{"uid":"2"}} | another UID
+""")
+  void unsafeRevertOfAnObject_needsForce(
+      String resource, String earlier, String now, String danger) {
+    String key = "/registry/" + resource + "/shop/one";
+    long good = etcd.put(key, earlier);
+    long bad = etcd.put(key, now);
+
+    for (String target : List.of("\"revision\":" + good, "\"commit\":" + bad)) {
+      assertThat(revert("{\"prefix\":\"etcd/k/%s\",%s}".formatted(key, target)).toString())
+          .contains("UNSAFE_REVERT", danger);
+    }
+    assertThat(valueOf(key)).isEqualTo(now);
+    var _ = varve("revert", "etcd/k/" + key, "--revision=" + good, "--force");
+    assertThat(valueOf(key)).isEqualTo(earlier);
+  }
+
+  @Test
+  void deletedSecret_returnsOnlyWhileItsKeyIsInUse() {
+    var _ = etcd.put("/registry/secrets/other/a", "k8s:enc:aescbc:v1:k1:x");
+    long good = etcd.put("/registry/secrets/shop/a", "k8s:enc:aescbc:v1:k1:x");
+    var _ = etcd.deleteBelow("/registry/secrets/shop");
+    String dryRun =
+        "{\"prefix\":\"etcd/k//registry/secrets/shop/\",\"dryRun\":true,\"revision\":" + good + "}";
+    assertThat(revert(dryRun).path("added").asInt()).isOne();
+
+    var _ = etcd.put("/registry/secrets/other/a", "k8s:enc:aescbc:v1:k2:x");
+
+    assertThat(revert(dryRun).toString()).contains("UNSAFE_REVERT");
+    assertThat(varve("history", "etcd/k//registry/secrets/shop/a").out())
+        .contains("Encrypted with aescbc:v1:k1");
   }
 
   @Test

@@ -30,7 +30,7 @@ final class QueryParametersTest {
       assertThat(query.count("limit", 9, 10)).isEqualTo(9);
       assertThat(query.flag("reverse")).isFalse();
       assertThat(query.range()).isEqualTo(KeyRange.ALL);
-      assertThat(query.readPoint()).isEqualTo(ReadPoint.LATEST);
+      assertThat(query.readPoint(KeyRange.ALL)).isEqualTo(ReadPoint.LATEST);
     }
   }
 
@@ -50,7 +50,8 @@ final class QueryParametersTest {
 
   @Test
   void readPoint_ofRevision() {
-    assertThat(parse("revision=0").readPoint()).isEqualTo(new ReadPoint.AtRevision(Revision.ZERO));
+    assertThat(parse("revision=0").readPoint(KeyRange.ALL))
+        .isEqualTo(new ReadPoint.AtRevision(Revision.ZERO));
     assertThat(parse("revision=9007199254740991").revision())
         .isEqualTo(new Revision(Revision.MAX_VALUE));
   }
@@ -63,7 +64,7 @@ final class QueryParametersTest {
     "2026-01-01T02:00:00+02:00, 2026-01-01T00:00:00Z"
   })
   void readPoint_ofTime(String text, Instant time) {
-    assertThat(parse("at=" + text).readPoint()).isEqualTo(new ReadPoint.AtTime(time));
+    assertThat(parse("at=" + text).readPoint(KeyRange.ALL)).isEqualTo(new ReadPoint.AtTime(time));
   }
 
   @ParameterizedTest
@@ -95,7 +96,7 @@ final class QueryParametersTest {
               QueryParameters parsed = parse(query);
               parsed.count("limit", 1, 10);
               parsed.flag("reverse");
-              parsed.readPoint();
+              parsed.readPoint(KeyRange.ALL);
               parsed.range();
             })
         .isInstanceOf(StoreException.class);

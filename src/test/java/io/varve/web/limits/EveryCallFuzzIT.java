@@ -169,6 +169,9 @@ final class EveryCallFuzzIT {
     } else if (path.equals("/v1/admin/backups/restore")) {
       await().atMost(Duration.ofMinutes(1)).until(this::hasBackup);
       return Map.of("storeId", written.storeId(), "from", written.storeId());
+    } else if (path.equals("/v1/tags")) {
+      api.post(path, "{\"name\":\"release-41\",\"prefix\":\"config/\",\"move\":true}");
+      return Map.of("name", "release-41", "prefix", "config/");
     } else if (path.equals("/v1/revert")) {
       // The examples name revisions and times that this store has only after many other calls.
       return Map.of("prefix", "users/", "revision", Long.toString(written.revision()));

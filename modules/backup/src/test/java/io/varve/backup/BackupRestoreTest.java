@@ -132,7 +132,7 @@ final class BackupRestoreTest {
         .extracting(CommittedIdempotencyRecord::revision)
         .isEqualTo(kept);
     assertThat(target.store().holds().list()).contains(hold);
-    assertThat(target.store().commitReader().trimmed(new Revision(written), KeyRanges.ALL, null))
+    assertThat(target.store().commitReader().commit(new Revision(written), KeyRanges.ALL, 1))
         .extracting(CommitRecord::attribution)
         .isEqualTo(author);
   }

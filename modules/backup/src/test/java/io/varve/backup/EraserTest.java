@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.Secret;
+import io.varve.log.Write;
 import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
+import io.varve.model.ScanOptions;
 import io.varve.model.Value;
 import io.varve.model.history.Erasure;
+import io.varve.model.history.TagName;
 import io.varve.mvcc.ManualClock;
+import io.varve.mvcc.StoreCommits;
+import io.varve.mvcc.Tags;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.Snapshot;
 import java.io.IOException;
@@ -25,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Erasures in the files of one store, beside its continuous backup. */
 @NullMarked
@@ -84,7 +90,7 @@ final class EraserTest {
       throws IOException {
     source.durability = durability;
     long leaked = leakAndRotate();
-    Erasure erasure = source.store().eraser().order(KeyRange.single(KEY));
+    Erasure erasure = source.store().eraser().order(KeyRange.single(KEY)).erasure();
     assertThat(advance(source)).map(Erasure.Obstacle::name).contains("00000000000000bb");
     source.store().holds().release("00000000000000bb");
     assertThat(advance(source))
@@ -115,7 +121,7 @@ final class EraserTest {
     }
     var _ = source.put(KEY.toString(), "rotated");
 
-    finish(source, source.store().eraser().order(KeyRange.single(KEY)));
+    finish(source, source.store().eraser().order(KeyRange.single(KEY)).erasure());
 
     assertThat(secret.filesIn(source.directory)).isEmpty();
   }
@@ -126,7 +132,7 @@ final class EraserTest {
     source.store().holds().release("00000000000000bb");
     try (CommitReader.Reader watch = source.store().commitReader().after(Revision.ZERO)) {
       assertThat(watch.next(1).commits()).hasSize(1);
-      Erasure erasure = source.store().eraser().order(KeyRange.single(KEY));
+      Erasure erasure = source.store().eraser().order(KeyRange.single(KEY)).erasure();
       source.upload();
       var _ = advance(source);
 
@@ -139,7 +145,7 @@ final class EraserTest {
   void restoreToAfterAnErasure_erasesAgain() throws IOException {
     var _ = leakAndRotate();
     source.store().holds().release("00000000000000bb");
-    Erasure erasure = source.store().eraser().order(KeyRange.single(KEY));
+    Erasure erasure = source.store().eraser().order(KeyRange.single(KEY)).erasure();
     finish(source, erasure);
 
     try (var target = new BackupFixture(temp.resolve("target"), source.bucket, clock)) {
@@ -152,5 +158,65 @@ final class EraserTest {
       assertThat(secret.filesIn(target.directory)).isEmpty();
       assertThat(target.digest()).isEqualTo(source.digest());
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void restoreToBeforeAnErasure_removesExactlyItsVersions(int restores) {
+    source.start();
+    source.upload();
+    var _ = source.put("secrets/later", "current at the erasure");
+    var _ = source.put("other", "old");
+    long leaked = source.put(KEY.toString(), secret.text());
+    var _ = source.put(KEY.toString(), "rotated");
+    var _ = source.put("other", "new");
+    source.upload();
+    source.prune();
+    finish(source, source.store().eraser().order(KeyRange.prefix(Key.of("secrets/"))).erasure());
+    var _ = source.put("secrets/later", "changed, and then pruned");
+    source.upload();
+    source.prune();
+    BackupLocation first = source.location().ofStore(source.store().storeId());
+
+    for (long target = leaked - restores + 1; target <= leaked; target++) {
+      var _ = source.restore(first, target);
+    }
+
+    assertThat(source.warnings)
+        .anyMatch(warning -> warning.contains("their values were erased: secrets/stripe."));
+    var _ = source.put("written", "afterwards");
+    source.kill();
+    source.start();
+    try (Snapshot now = source.store().snapshot();
+        Snapshot held = source.store().snapshotAt(new Revision(leaked))) {
+      assertThat(now.scan(KeyRange.ALL, ScanOptions.first(9)).entries())
+          .map(entry -> entry.value().utf8())
+          .containsExactly("old", "current at the erasure", "afterwards");
+      assertThat(now.history(KEY, 9)).isEmpty();
+      assertThatThrownBy(() -> held.get(KEY)).hasMessageContaining("erased");
+    }
+  }
+
+  @Test
+  void erasure_leavesNoNameOfAKeyThatWasPrunedBefore() throws IOException {
+    source.start();
+    source.upload();
+    String key = "users/" + secret.text();
+    var _ = source.put(key, "1");
+    var _ = source.put(key, "2");
+    source.prune();
+    var _ =
+        source
+            .store()
+            .tags()
+            .set(new Tags.Request(new TagName("all"), null, source.store().visible(), null, false));
+    var _ = StoreCommits.commit(source.store(), new Write(Key.of(key), null));
+    source.prune();
+
+    finish(source, source.store().eraser().order(KeyRange.prefix(Key.of("users/"))).erasure());
+
+    // RocksDB lists the first and the last key of each former file there, until it is opened again.
+    assertThat(secret.filesIn(source.directory))
+        .allMatch(file -> file.toString().startsWith("db/MANIFEST"));
   }
 }

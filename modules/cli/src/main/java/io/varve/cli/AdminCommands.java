@@ -330,7 +330,18 @@ final class AdminCommands {
               "revision",
               "expiresAt",
               "label");
-      case NEW -> print(context, admin.createHold(ttl, revision, label).json());
+      case NEW -> {
+        String hold = admin.createHold(ttl, revision, label).json();
+        print(context, hold);
+        if (parse(hold).has("ranges")) {
+          context
+              .shell()
+              .err()
+              .println(
+                  "The hold keeps only these ranges; the other keys are already pruned at its"
+                      + " revision.");
+        }
+      }
       case RM -> admin.releaseHold(required(id));
     }
   }

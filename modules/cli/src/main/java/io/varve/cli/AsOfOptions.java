@@ -4,6 +4,7 @@ import io.varve.cli.formats.TimeArgument;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
 import io.varve.client.EntryReader;
+import io.varve.client.StorePoint;
 import io.varve.client.VarveClient;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -11,13 +12,16 @@ import picocli.CommandLine.Option;
 
 /** The options that choose a past state of the store. */
 final class AsOfOptions {
-  @Option(names = "--revision", paramLabel = "N", description = "Read the store as of a revision.")
-  private @Nullable Long revision;
+  @Option(
+      names = "--revision",
+      paramLabel = "N|TAG",
+      description = "Use the state of a revision or a tag.")
+  private @Nullable StorePoint revision;
 
   @Option(
       names = "--at",
       paramLabel = "TIME",
-      description = "Read the store as of a time: " + TimeArgument.FORMS + '.')
+      description = "Use the state at a time: " + TimeArgument.FORMS + '.')
   private @Nullable Instant time;
 
   boolean isNow() {
@@ -25,9 +29,19 @@ final class AsOfOptions {
   }
 
   EntryReader of(VarveClient client) {
+    StorePoint point = point();
+    return point == null ? client : client.at(point);
+  }
+
+  /** Returns null for the newest state. */
+  @Nullable StorePoint point() {
     if (revision != null && time != null) {
       throw new CommandException(ExitCode.USAGE, "Specify --revision or --at, not both.");
     }
-    return revision != null ? client.at(revision) : time != null ? client.at(time) : client;
+    if (revision instanceof StorePoint.AtTime) {
+      throw new CommandException(
+          ExitCode.USAGE, "--revision takes a number or a tag. For a time, use --at.");
+    }
+    return time == null ? revision : StorePoint.of(time);
   }
 }

@@ -9,6 +9,7 @@ import io.varve.client.VarveEntry;
 import io.varve.client.VarveVersion;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,16 +39,38 @@ final class AuthorCommands {
               paramLabel = "N",
               defaultValue = "20",
               description = "Maximum number of commits (default: ${DEFAULT-VALUE}).")
-          int limit) {
+          int limit,
+      @Option(
+              names = "--renewals",
+              description = "Also list the commits that only extended expiries.")
+          boolean withRenewals) {
     if (limit < 1) {
       throw new CommandException(ExitCode.USAGE, "--limit must be at least 1.");
     }
     Scan pages = range.scan(context).pageSize(Math.min(limit, MAX_COMMITS_PER_PAGE));
-    context
-        .printer()
-        .table(
-            CommandOutput.commitHeader("KEYS"),
-            context.client().log(pages).limit(limit).map(CommandOutput::logged));
+    VarveClient client = context.client();
+    long prunedTo = client.prunedTo(pages);
+    var last = new AtomicLong();
+    long listed =
+        context
+            .printer()
+            .table(
+                CommandOutput.commitHeader("KEYS"),
+                (withRenewals ? client.logWithRenewals(pages) : client.log(pages))
+                    .limit(limit)
+                    .map(
+                        commit -> {
+                          last.set(commit.revision());
+                          return CommandOutput.logged(commit, commit.revision() <= prunedTo);
+                        }));
+    if (prunedTo > 0 && (listed < limit || last.get() <= prunedTo)) {
+      context
+          .shell()
+          .err()
+          .println(
+              "The log has gaps up to revision %s%s: versions were pruned or erased, so commits may be missing or lack keys."
+                  .formatted(prunedTo, context.printer().isPretty() ? " (*)" : ""));
+    }
   }
 
   @Command(name = "blame", description = "Shows who last wrote each key of a range, when and why.")

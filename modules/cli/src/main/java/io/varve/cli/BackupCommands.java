@@ -8,6 +8,7 @@ import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
 import io.varve.client.RestoreReport;
+import io.varve.client.Scan;
 import io.varve.client.StorePoint;
 import io.varve.client.VarveAdmin;
 import java.io.BufferedOutputStream;
@@ -274,7 +275,11 @@ final class BackupCommands {
     VarveAdmin admin = force ? context.admin().forcingRestores() : context.admin();
     RestoreReport restored;
     if (source == null) {
-      restored = admin.restoreTo(to, from, confirmed(context, replaced));
+      StorePoint moment =
+          to instanceof StorePoint.AtTag
+              ? StorePoint.of(TagCommands.revisionOf(context, to, Scan.all()))
+              : to;
+      restored = admin.restoreTo(moment, from, confirmed(context, replaced));
     } else if (CHECKPOINT_ID.matcher(source).matches()) {
       restored = admin.restoreCheckpoint(source, confirmed(context, replaced));
     } else if (URL.matcher(source).matches()) {

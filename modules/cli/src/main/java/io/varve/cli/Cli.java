@@ -4,6 +4,8 @@ import io.varve.cli.formats.TimeArgument;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
+import io.varve.cli.output.NearestCommand;
+import io.varve.cli.output.UsageErrors;
 import io.varve.client.StorePoint;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
@@ -55,6 +57,7 @@ public final class Cli {
           RangeCommands.class,
           AuthorCommands.class,
           RevertCommands.class,
+          TagCommands.class,
           EraseCommands.class,
           TransferCommands.class,
           LockCommands.class,
@@ -236,7 +239,7 @@ public final class Cli {
     root.registerConverter(Duration.class, TimeArgument::parseDuration);
     root.registerConverter(StorePoint.class, text -> TimeArgument.parsePoint(text, usersClock()));
     root.setParameterExceptionHandler((e, _) -> UsageErrors.report(e, Cli::commandNames));
-    root.setExecutionExceptionHandler((e, _, _) -> failed(e, context));
+    root.setExecutionExceptionHandler((e, _, parsed) -> failed(e, context, parsed));
     root.setExecutionStrategy(Cli::execute);
     return root.execute(arguments);
   }
@@ -329,7 +332,7 @@ public final class Cli {
     return last.getExecutionResult() instanceof ExitCode end ? end.code : code;
   }
 
-  private static int failed(Exception e, CommandContext context) {
+  private static int failed(Exception e, CommandContext context, ParseResult parsed) {
     Exception cause =
         e instanceof UncheckedIOException && e.getCause() instanceof IOException io ? io : e;
     String message =
@@ -348,6 +351,10 @@ public final class Cli {
         .shell()
         .err()
         .println(kind + KeyEscaping.forTerminal(message.replaceAll("\\p{Cntrl}+", " ")));
+    if (cause instanceof VarveException refusal) {
+      NearestCommand.after(refusal.problem(), parsed)
+          .forEach(line -> context.shell().err().println(KeyEscaping.forTerminal(line)));
+    }
     return ExitCode.of(cause).code;
   }
 

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,8 +38,8 @@ final class EraseCommands {
       name = "erase",
       description = {
         "Removes the old versions of a key or a prefix from every file of every node.",
-        "Exits with 3 if the erasure is still pending. The server then continues the"
-            + " erasure in the background."
+        "Exits with 1 if it finds no old value, and with 3 if the erasure is still pending. The"
+            + " server then continues the erasure in the background."
       })
   static ExitCode erase(
       @Mixin CommandContext context,
@@ -68,11 +69,32 @@ final class EraseCommands {
     if (!confirmation.isConfirmed()) {
       confirm(context, options);
     }
-    ErasureInfo erasure =
-        await(context.admin(), message.client(context).admin().erase(options), wait);
-    context.printer().one(describe(erasure));
+    ErasureInfo ordered = message.client(context).admin().erase(options);
+    ErasureInfo erasure = await(context.admin(), ordered, wait);
+    ErasureInfo.Found found = ordered.found();
+    context.printer().one(describe(erasure, found));
     if (context.printer().isText()) {
       erasure.copiesOutside().forEach(context.shell().err()::println);
+    }
+    if (found != null && !found.tags().isEmpty()) {
+      context
+          .shell()
+          .err()
+          .println(
+              "These tags refuse the erased keys from now on: " + String.join(", ", found.tags()));
+    }
+    if (found != null && found.oldValues() == 0) {
+      context
+          .shell()
+          .err()
+          .println(
+              "No old value was found. "
+                  + (found.currentValues() == 0
+                      ? "Check the spelling."
+                      : "Current values stay; to erase them, add --all.")
+                  + " The files are still cleared of pruned values and finished jobs with this"
+                  + " name.");
+      return ExitCode.NOT_FOUND;
     }
     return erasure.done() ? ExitCode.OK : ExitCode.CONFLICT;
   }
@@ -95,7 +117,7 @@ final class EraseCommands {
       }
     }
     context.confirm(
-        "This erases %s of %s permanently. It trims the whole commit log, so watches may be unable to resume."
+        "This erases %s of %s permanently, also from tags."
             .formatted(
                 options.all() ? "all versions and queued jobs" : "the old versions",
                 options.isPrefix() ? "all keys with the prefix" : "the key"));
@@ -132,15 +154,20 @@ final class EraseCommands {
           "Lists the erasures and their obstacles. Exits with 3 if an erasure is pending.")
   static ExitCode erasures(@Mixin CommandContext context) {
     List<ErasureInfo> erasures = context.admin().erasures();
-    var _ = context.printer().all(erasures.stream().map(EraseCommands::describe));
+    var _ = context.printer().all(erasures.stream().map(erasure -> describe(erasure, null)));
     return erasures.stream().allMatch(ErasureInfo::done) ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
   /**
    * Describes an erasure. The text has one line for the erasure, and one line for each obstacle.
    */
-  private static CommandOutput describe(ErasureInfo erasure) {
+  private static CommandOutput describe(ErasureInfo erasure, ErasureInfo.@Nullable Found found) {
     ObjectNode json = (ObjectNode) JsonMapper.shared().readTree(erasure.json());
+    if (found != null) {
+      json.put("oldValues", found.oldValues())
+          .put("currentValues", found.currentValues())
+          .remove("found");
+    }
     String line =
         CommandOutput.element(json.deepCopy().without(List.of("waitingFor", "copiesOutside")))
             .text();

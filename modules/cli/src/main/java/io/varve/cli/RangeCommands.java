@@ -7,6 +7,7 @@ import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
 import io.varve.client.EntryReader;
 import io.varve.client.Scan;
+import io.varve.client.StorePoint;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.Watch;
@@ -93,13 +94,16 @@ final class RangeCommands {
       @Mixin RangeOptions range,
       @Option(
               names = "--after",
-              paramLabel = "REVISION",
-              description = "Start after this revision (default: with the next commit).")
-          @Nullable Long after,
+              paramLabel = "N|TAG",
+              description = "Start after this revision or tag (default: with the next commit).")
+          @Nullable StorePoint after,
       @Option(names = "--limit", paramLabel = "N", description = "Exit after N commits.")
           @Nullable Long limit) {
     Watch watch = context.client().watch(range.scan(context));
-    watch = after == null ? watch : watch.after(after);
+    watch =
+        after == null
+            ? watch
+            : watch.after(TagCommands.revisionOf(context, after, range.scan(context)));
     Printer printer = context.printer();
     try (WatchStream events = watch.open()) {
       for (long left = limit == null ? Long.MAX_VALUE : limit; left > 0 && events.hasNext(); ) {

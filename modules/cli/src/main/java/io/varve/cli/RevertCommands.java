@@ -4,9 +4,10 @@ import io.varve.cli.formats.TimeArgument;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.KeyEscaping;
 import io.varve.client.CommitInfo;
 import io.varve.client.Conditional;
-import io.varve.client.KeyDifference;
+import io.varve.client.MissingKeys;
 import io.varve.client.Revert;
 import io.varve.client.RevertResult;
 import io.varve.client.Scan;
@@ -14,7 +15,6 @@ import io.varve.client.StorePoint;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -27,6 +27,9 @@ import picocli.CommandLine.Parameters;
 
 /** The commands that compare a range with an earlier state, and revert the range to that state. */
 final class RevertCommands {
+  private static final String SKIP_MISSING =
+      "Leave out the keys whose earlier state is pruned or erased, and name them.";
+
   private RevertCommands() {}
 
   @Command(name = "diff", description = "Shows what has changed between two revisions or times.")
@@ -35,40 +38,64 @@ final class RevertCommands {
       @Mixin RangeOptions range,
       @Option(
               names = "--from",
-              paramLabel = "N|TIME",
+              paramLabel = "N|TAG|TIME",
               required = true,
-              description = "The earlier revision, or a time: " + TimeArgument.FORMS + '.')
+              description = "The earlier revision or tag, or a time: " + TimeArgument.FORMS + '.')
           StorePoint from,
       @Option(
               names = "--to",
-              paramLabel = "N|TIME",
-              description = "The later revision or time (default: now).")
+              paramLabel = "N|TAG|TIME",
+              description = "The later revision, tag or time (default: now).")
           @Nullable StorePoint to,
       @Option(names = "--keys-only", description = "Print keys without their values.")
-          boolean keysOnly) {
+          boolean keysOnly,
+      @Option(names = "--skip-missing", description = SKIP_MISSING) boolean skipsMissing) {
     VarveClient client = context.client();
+    Scan keys = range.scan(context);
+    MissingKeys missing =
+        skipsMissing
+            ? tellMissing(context, client.diffKeys(keys.pageSize(1), from, to))
+            : MissingKeys.REFUSE;
     context
         .printer()
         .all(
             keysOnly
-                ? client.diffKeys(range.scan(context), from, to).map(CommandOutput::key)
-                : client.diff(range.scan(context), from, to).map(CommandOutput::difference));
+                ? client.diffKeys(keys, from, to, missing).map(CommandOutput::key)
+                : client.diff(keys, from, to, missing).map(CommandOutput::difference));
+  }
+
+  /** Begins a comparison that refuses missing keys, and prints which keys must be skipped. */
+  private static MissingKeys tellMissing(CommandContext context, Stream<?> strict) {
+    try (strict) {
+      var _ = strict.findFirst();
+      return MissingKeys.REFUSE;
+    } catch (VarveException e) {
+      if (!e.code().equals("REVISION_PRUNED")) {
+        throw e;
+      }
+      context
+          .shell()
+          .err()
+          .println("Some keys are left out. " + KeyEscaping.forTerminal(e.problem().detail()));
+      return MissingKeys.SKIP;
+    }
   }
 
   @Command(
       name = "revert",
       description =
           "Returns keys to an earlier state, or undoes one commit. The change is"
-              + " written as one new commit.")
-  static void revert(
+              + " written as one new commit.",
+      footer = "Exits with 1 if there is nothing to revert, and with 3 if keys were skipped.")
+  static ExitCode revert(
       @Mixin CommandContext context,
       @Mixin RangeOptions range,
       @Mixin RevertOptions options,
       @Mixin ConfirmOption confirmation,
       @Mixin MessageOption message) {
     VarveClient client = message.client(context);
-    Revert revert = options.revert(range.scan(context));
-    Function<Revert, RevertResult> send = request -> options.send(client, request);
+    Revert revert = options.relaxed(options.revert(range.scan(context)));
+    Function<Revert, RevertResult> send = request -> options.send(client, options.relaxed(request));
     if (!options.isDryRun && confirmation.asks(context)) {
       confirm(context, options, send.apply(revert.asDryRun()));
     }
@@ -85,9 +112,39 @@ final class RevertCommands {
       ConfirmOption.show(context, result.firstKeys(), result.keys());
     }
     tellLeftAlone(context, revert, result);
+    if (result.keys() == 0) {
+      context.shell().err().println("Nothing was reverted: " + whyNothing(client, revert, result));
+    }
+    return options.isDryRun ? ExitCode.OK : exitCodeOf(result);
+  }
+
+  private static ExitCode exitCodeOf(RevertResult result) {
+    if (result.leftOut().skippedRanges() > 0) {
+      return ExitCode.CONFLICT;
+    }
+    return result.keys() == 0 ? ExitCode.NOT_FOUND : ExitCode.OK;
+  }
+
+  private static String whyNothing(VarveClient client, Revert revert, RevertResult result) {
+    if (result.leftAlone() > 0 || result.leftOut().skippedRanges() > 0) {
+      return "no key differs, apart from those that were left out.";
+    } else if (revert.isOfCommit()) {
+      return "the commit changed no key" + (revert.range() == null ? "." : " of this range.");
+    }
+    Scan range = Objects.requireNonNullElse(revert.range(), Scan.all());
+    return client.keys(range.pageSize(1)).findAny().isPresent()
+        ? "no key differs from revision " + result.revertedTo() + "."
+        : "the range has no key now, and none to bring back. Check its spelling with varve ls.";
   }
 
   private static void tellLeftAlone(CommandContext context, Revert revert, RevertResult result) {
+    if (result.leftOut().partial()) {
+      context
+          .shell()
+          .err()
+          .println(
+              "The commit may also have changed keys outside of this range. They were left alone.");
+    }
     if (result.jobsLeftAlone()) {
       context
           .shell()
@@ -136,47 +193,17 @@ final class RevertCommands {
               description = "Only keys with this prefix.")
           @Nullable VarveKey prefix) {
     VarveClient client = context.client();
-    try (Stream<KeyDifference> changes =
-        client.changes(revision, prefix == null ? Scan.all() : Scan.prefix(prefix))) {
-      List<CommandOutput> shown = changes.map(CommandOutput::difference).toList();
-      CommitInfo commit = describe(client, revision);
-      context.printer().one(CommandOutput.shown(revision, commit, shown));
-      if (commit == null || !commit.isInLog()) {
-        context
-            .shell()
-            .err()
-            .println(
-                "The commit log no longer has this commit, so keys whose history is pruned or"
-                    + " erased are not shown.");
-      }
-    }
-  }
-
-  /**
-   * Returns the time, author and message of a commit. Returns null if the commit log was trimmed
-   * and the commit had neither an author nor a message.
-   */
-  private static @Nullable CommitInfo describe(VarveClient client, long revision) {
-    try {
-      return client.commit(revision);
-    } catch (VarveException e) {
-      if (!e.code().equals("REVISION_PRUNED")) {
-        throw e;
-      }
-      return null;
-    }
+    Scan range = prefix == null ? Scan.all() : Scan.prefix(prefix);
+    CommitInfo commit = client.commit(revision);
+    MissingKeys missing = tellMissing(context, client.changes(revision, range.pageSize(1)));
+    List<CommandOutput> changes =
+        client.changes(revision, range, missing).map(CommandOutput::difference).toList();
+    context.printer().one(CommandOutput.shown(commit, changes, missing == MissingKeys.REFUSE));
   }
 
   /** The options of a revert besides its range. */
   static final class RevertOptions {
-    @Option(names = "--revision", paramLabel = "N", description = "Go back to this revision.")
-    private @Nullable Long revision;
-
-    @Option(
-        names = "--at",
-        paramLabel = "TIME",
-        description = "Go back to this time: " + TimeArgument.FORMS + '.')
-    private @Nullable Instant time;
+    @Mixin private AsOfOptions state = new AsOfOptions();
 
     @Option(
         names = "--commit",
@@ -186,11 +213,7 @@ final class RevertCommands {
                 + " has changed since.")
     private @Nullable Long commit;
 
-    @Option(
-        names = "--whole",
-        description =
-            "Revert every key instead of a range. With --commit, revert every key of the"
-                + " commit whose history is still retained.")
+    @Option(names = "--whole", description = "Revert every key instead of a range.")
     private boolean isWhole;
 
     @Option(names = "--dry-run", description = "Count the writes, and change nothing.")
@@ -211,9 +234,22 @@ final class RevertCommands {
                 + " then not atomic.")
     private boolean isInParts;
 
+    @Option(names = "--skip-missing", description = SKIP_MISSING)
+    private boolean skipsMissing;
+
+    @Option(
+        names = "--force",
+        description = "Also write Kubernetes objects whose revert is not safe.")
+    private boolean isForced;
+
+    private Revert relaxed(Revert strict) {
+      Revert skipping = skipsMissing ? strict.skippingMissing() : strict;
+      return isForced ? skipping.forced() : skipping;
+    }
+
     private Revert revert(Scan range) {
       if (commit != null) {
-        if (revision != null || time != null || since != null || isInParts) {
+        if (!state.isNow() || since != null || isInParts) {
           throw new CommandException(
               ExitCode.USAGE,
               "--commit cannot be combined with --revision, --at, --if-unchanged-since or"
@@ -222,7 +258,7 @@ final class RevertCommands {
         if (!range.equals(Scan.all())) {
           return Revert.commit(commit).within(range);
         }
-        return isWhole ? Revert.retainedPartOf(commit) : Revert.commit(commit);
+        return Revert.commit(commit);
       }
       if (isWhole != range.equals(Scan.all())) {
         throw new CommandException(
@@ -234,10 +270,9 @@ final class RevertCommands {
     }
 
     private StorePoint target() {
-      if (revision != null && time == null) {
-        return StorePoint.of(revision);
-      } else if (revision == null && time != null) {
-        return StorePoint.of(time);
+      StorePoint named = state.point();
+      if (named != null) {
+        return named;
       }
       throw new CommandException(
           ExitCode.USAGE, "Specify either --revision or --at: the state to go back to.");

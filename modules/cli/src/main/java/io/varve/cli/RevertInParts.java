@@ -2,6 +2,7 @@ package io.varve.cli;
 
 import io.varve.cli.output.ExitCode;
 import io.varve.client.ForbiddenException;
+import io.varve.client.MissingKeys;
 import io.varve.client.Revert;
 import io.varve.client.RevertResult;
 import io.varve.client.Scan;
@@ -49,7 +50,7 @@ final class RevertInParts {
 
   /** The sum of the parts so far. */
   private volatile RevertResult done =
-      new RevertResult(0, 0, 0, 0, 0, 0, false, 0, false, List.of());
+      new RevertResult(0, 0, 0, 0, 0, 0, false, 0, false, List.of(), RevertResult.LeftOut.NOTHING);
 
   /**
    * Creates a revert that makes its requests through {@code send}. If {@code isGuarded} is true,
@@ -81,11 +82,23 @@ final class RevertInParts {
                 + " reverted range.");
     done =
         new RevertResult(
-            plan.revision(), plan.revertedTo(), 0, 0, 0, 0, false, 0, false, List.of());
+            plan.revision(),
+            plan.revertedTo(),
+            0,
+            0,
+            0,
+            0,
+            false,
+            0,
+            false,
+            List.of(),
+            plan.leftOut());
     Thread onSignal = new Thread(() -> end(true), "revert-interrupted");
     Runtime.getRuntime().addShutdownHook(onSignal);
     try {
-      hold(plan.revertedTo());
+      if (!(revert.target() instanceof StorePoint.AtTag)) {
+        hold(plan.revertedTo());
+      }
       revertAll(range == null ? Scan.all() : range, target);
       return done;
     } catch (RuntimeException e) {
@@ -131,7 +144,7 @@ final class RevertInParts {
     VarveKey prefix = range.prefix();
     VarveKey start = prefix == null ? range.start() : prefix;
     VarveKey end = range.upperBound();
-    try (Stream<VarveKey> differing = client.diffKeys(range, target, null);
+    try (Stream<VarveKey> differing = client.diffKeys(range, target, null, MissingKeys.SKIP);
         ProgressMeter progress = new ProgressMeter(shell)) {
       Iterator<VarveKey> keys = differing.iterator();
       List<VarveKey> part = new ArrayList<>();
@@ -181,7 +194,8 @@ final class RevertInParts {
             done.jobsLeftAlone() || part.jobsLeftAlone(),
             done.bytes() + part.bytes(),
             false,
-            List.of());
+            List.of(),
+            done.leftOut());
   }
 
   private synchronized void hold(long revision) {
@@ -191,13 +205,19 @@ final class RevertInParts {
     try {
       holdId = client.admin().createHold(HOLD_TTL, revision, "revert in parts").id();
       renewedNanos = System.nanoTime();
-    } catch (ForbiddenException _) {
+    } catch (VarveException e) {
+      if (!(e instanceof ForbiddenException) && !e.code().equals("REVISION_PRUNED")) {
+        throw e;
+      }
       shell
           .err()
           .println(
-              ("Cannot hold revision %s without the role operator; the revert stops if that"
-                      + " revision is pruned.")
-                  .formatted(revision));
+              ("Cannot hold revision %s %s; the revert stops if that" + " revision is pruned.")
+                  .formatted(
+                      revision,
+                      e instanceof ForbiddenException
+                          ? "without the role operator"
+                          : "on all nodes"));
     }
   }
 

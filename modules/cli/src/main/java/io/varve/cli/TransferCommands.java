@@ -315,7 +315,9 @@ final class TransferCommands {
             .put("sourceRevision", result.source().revision())
             .put("revision", result.revision());
     context.printer().one(CommandOutput.of(json));
-    return wasWritten || result.otherKeys() > 0 ? ExitCode.CONFLICT : ExitCode.OK;
+    return wasWritten || result.otherKeys() > 0
+        ? ExitCode.CONFLICT
+        : okUnlessEmpty(context, result.entries());
   }
 
   /**
@@ -338,7 +340,15 @@ final class TransferCommands {
             .put("importedBefore", before)
             .put("leftOut", skipped.leftOut());
     context.printer().one(CommandOutput.of(json));
-    return skipped.leftOut() == 0 ? ExitCode.OK : ExitCode.CONFLICT;
+    return skipped.leftOut() == 0 ? okUnlessEmpty(context, entries + before) : ExitCode.CONFLICT;
+  }
+
+  private static ExitCode okUnlessEmpty(CommandContext context, long entries) {
+    if (entries > 0) {
+      return ExitCode.OK;
+    }
+    context.shell().err().println("Nothing was imported: the source has no entries.");
+    return ExitCode.NOT_FOUND;
   }
 
   /**

@@ -110,6 +110,7 @@ final class AdminJson {
   }
 
   static ErasureInfo erasure(JsonNode json) {
+    JsonNode found = json.path("found");
     return new ErasureInfo(
         number(json, "revision"),
         text(json, "state").equals("done"),
@@ -119,6 +120,12 @@ final class AdminJson {
                 new ErasureInfo.Obstacle(
                     text(one, "kind"), textOrNull(one, "name"), text(one, "detail"))),
         list(json.required("copiesOutside"), JsonNode::asString),
+        found.isObject()
+            ? new ErasureInfo.Found(
+                number(found, "oldValues"),
+                number(found, "currentValues"),
+                list(found.required("tags"), JsonNode::asString))
+            : null,
         json.toString());
   }
 

@@ -113,7 +113,7 @@ record Call(
    * returned unchanged.
    */
   Call withMessage(@Nullable String message) {
-    return message != null && commits()
+    return message != null && (commits() || (hasBody() && target.equals(VarveTags.PATH)))
         ? header("Varve-Message", RequestPaths.percentEncoded(message))
         : this;
   }
@@ -155,7 +155,10 @@ record Call(
    * request, resumes the stream, or runs the transaction again.
    */
   boolean survivesLostResponse() {
-    return kind == Kind.SAFE || !(target.startsWith("/v1/admin/") || target.equals("/v1/bulk"));
+    return kind == Kind.SAFE
+        || !(target.startsWith("/v1/admin/")
+            || target.startsWith(VarveTags.PATH)
+            || target.equals("/v1/bulk"));
   }
 
   /** Returns whether the client makes this call for itself, to learn the state of the cluster. */

@@ -11,12 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param author the principal that made the commit; null if the commit has no author, or if the
  *     caller may not read any key of the commit
  * @param message the message of the commit, or null if it has no message
- * @param isInLog whether the commit log still contains the commit. If false, {@link
- *     VarveClient#changes} omits the keys whose history has been pruned or erased
  */
 public record CommitInfo(
-    long revision,
-    Instant time,
-    @Nullable String author,
-    @Nullable String message,
-    boolean isInLog) {}
+    long revision, Instant time, @Nullable String author, @Nullable String message) {}

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param waitingFor the things that still hold, or may hold, a copy of the erased versions; empty
  *     when the erasure is done
  * @param copiesOutside one sentence for each place that still has copies which Varve cannot erase
+ * @param found what the keys had when the erasure was ordered; null in a list of erasures
  * @param json the complete JSON response of the server, including the fields that this record does
  *     not expose
  */
@@ -21,6 +22,7 @@ public record ErasureInfo(
     boolean done,
     List<Obstacle> waitingFor,
     List<String> copiesOutside,
+    @Nullable Found found,
     String json) {
   /** Creates the record with unmodifiable copies of the lists. */
   public ErasureInfo {
@@ -38,4 +40,14 @@ public record ErasureInfo(
    * @param detail a description, for people, of the obstacle and of how it ends
    */
   public record Obstacle(String kind, @Nullable String name, String detail) {}
+
+  /**
+   * What the keys of an erasure had.
+   *
+   * @param oldValues the number of old values and jobs that are removed; 0 may mean a misspelled
+   *     name
+   * @param currentValues the number of values that stay, because they are current
+   * @param tags the names of the tags that refuse the erased keys from now on
+   */
+  public record Found(long oldValues, long currentValues, List<String> tags) {}
 }

@@ -22,6 +22,8 @@ final class HttpEntryReader implements EntryReader {
   /** A placeholder for the page token of the first page, which has no token. */
   private static final String FIRST = "";
 
+  private static final String SKIP_MISSING = "skipMissing";
+
   private final HttpTransport transport;
   private final Function<Call, Response> send;
   private final String base;
@@ -113,29 +115,34 @@ final class HttpEntryReader implements EntryReader {
   /**
    * Returns the keys of a range that differ between two states, with their values, page by page.
    */
-  Stream<KeyDifference> diff(Scan scan) {
+  Stream<KeyDifference> diff(Scan scan, boolean skipsMissing) {
     return pages(
         "/diff",
         "differences",
         scan,
-        query -> query.addFlag("values", true),
+        query -> query.addFlag("values", true).addFlag(SKIP_MISSING, skipsMissing),
         (node, response) -> ResponseJson.difference(node, response.storeId()));
   }
 
   /** Returns the keys of a range that differ between two states, page by page. */
-  Stream<VarveKey> diffKeys(Scan scan) {
+  Stream<VarveKey> diffKeys(Scan scan, boolean skipsMissing) {
     return pages(
-        "/diff", "differences", scan, query -> {}, (node, response) -> ResponseJson.key(node));
+        "/diff",
+        "differences",
+        scan,
+        query -> query.addFlag(SKIP_MISSING, skipsMissing),
+        (node, response) -> ResponseJson.key(node));
   }
 
   /** Returns the commits that changed a range, newest first, page by page. */
-  Stream<LogEntry> log(Scan range) {
+  Stream<LogEntry> log(Scan range, boolean withRenewals) {
     record Page(List<LogEntry> items, @Nullable Long next) {}
     Function<Long, Page> fetch =
         before -> {
           RequestPaths.Query query =
               RequestPaths.scan(range, null)
                   .add("limit", range.pageSize())
+                  .addFlag("renewals", withRenewals)
                   .add("before", before == Long.MAX_VALUE ? null : before);
           return send.apply(Call.read(base + "/log" + query))
               .read(
@@ -152,11 +159,15 @@ final class HttpEntryReader implements EntryReader {
   }
 
   /** Returns the keys of a range that one commit changed, with their values, page by page. */
-  Stream<KeyDifference> changes(long revision, Scan range) {
+  Stream<KeyDifference> changes(long revision, Scan range, boolean skipsMissing) {
     record Page(List<KeyDifference> items, @Nullable Scan rest) {}
     Function<Scan, Page> fetch =
         scan -> {
-          String query = RequestPaths.scan(scan, null).add("limit", range.pageSize()).toString();
+          String query =
+              RequestPaths.scan(scan, null)
+                  .addFlag(SKIP_MISSING, skipsMissing)
+                  .add("limit", range.pageSize())
+                  .toString();
           Response response =
               send.apply(Call.read(base + "/revisions/" + revision + "/changes" + query));
           return response.read(

@@ -45,15 +45,30 @@ final class RequestJson {
 
   static byte[] of(Revert revert, @Nullable Long ifUnchangedSince) {
     Scan range = revert.range();
-    boolean isWhole = range == null ? !revert.isOfCommit() : range.isAll();
     ObjectNode body =
-        isWhole ? object().put("whole", true) : range == null ? object() : keys(range);
-    body =
-        revert.target() instanceof StorePoint.AtRevision at
-            ? body.put(revert.isOfCommit() ? "commit" : "revision", at.revision())
-            : withText(body, "at", revert.target());
+        range != null ? keys(range) : revert.isOfCommit() ? object() : object().put("whole", true);
+    withState(body, revert.isOfCommit() ? "commit" : "revision", revert.target());
+    if (revert.skipsMissing()) {
+      body.put("skipMissing", true);
+    }
+    if (revert.isForced()) {
+      body.put("force", true);
+    }
     return bytes(
         withNumber(body, "ifUnchangedSince", ifUnchangedSince).put("dryRun", revert.dryRun()));
+  }
+
+  static byte[] tag(
+      String name, @Nullable VarveKey prefix, @Nullable StorePoint state, boolean mayMove) {
+    ObjectNode body = object().put("name", name).put("prefix", "").put("move", mayMove);
+    return bytes(withState(withKey(body, "prefix", prefix), "revision", state));
+  }
+
+  private static ObjectNode withState(
+      ObjectNode json, String revisionName, @Nullable StorePoint state) {
+    return state instanceof StorePoint.AtRevision at
+        ? json.put(revisionName, at.revision())
+        : withText(json, state instanceof StorePoint.AtTag ? "tag" : "at", state);
   }
 
   /** Creates the body of the request that begins a transaction and runs its first operations. */

@@ -260,7 +260,13 @@ final class ResponseJson {
         isTrue(response, "jobsLeftAlone"),
         number(response, "bytes"),
         isTrue(response, "tooLarge"),
-        list(response.path("firstKeys"), key -> VarveKey.of(bytes(key))));
+        list(response.path("firstKeys"), key -> VarveKey.of(bytes(key))),
+        new RevertResult.LeftOut(
+            list(
+                response.path("skipped"),
+                range -> Scan.range(keyOrNull(range, "start"), keyOrNull(range, "end"))),
+            response.path("skippedRanges").asInt(0),
+            isTrue(response, "partial")));
   }
 
   static CommitInfo commitInfo(JsonNode commit) {
@@ -268,8 +274,7 @@ final class ResponseJson {
         number(commit, REVISION),
         Instant.parse(text(commit, "time")),
         textOrNull(commit, "author"),
-        textOrNull(commit, "message"),
-        commit.has("operations"));
+        textOrNull(commit, "message"));
   }
 
   static LogEntry logEntry(JsonNode commit) {

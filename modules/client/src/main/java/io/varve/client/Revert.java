@@ -11,21 +11,29 @@ import org.jspecify.annotations.Nullable;
  * @param target the state to return to, or the revision of the commit to undo
  * @param isOfCommit whether to undo only the commit at {@code target}
  * @param dryRun whether to only count the writes, without applying them
+ * @param skipsMissing see {@link #skippingMissing}
+ * @param isForced see {@link #forced}
  */
-public record Revert(@Nullable Scan range, StorePoint target, boolean isOfCommit, boolean dryRun) {
+public record Revert(
+    @Nullable Scan range,
+    StorePoint target,
+    boolean isOfCommit,
+    boolean dryRun,
+    boolean skipsMissing,
+    boolean isForced) {
   /**
    * Creates a request.
    *
-   * @throws IllegalArgumentException if a range that is returned to an earlier state has neither a
-   *     prefix nor a bound, or if the commit to undo is identified by a time
+   * @throws IllegalArgumentException if the range has neither a prefix nor a bound, or if the
+   *     commit to undo is not identified by its revision
    */
   public Revert {
-    if (range != null && !isOfCommit) {
+    if (range != null) {
       requireBound(range);
     }
     if (isOfCommit && !(target instanceof StorePoint.AtRevision)) {
       throw new IllegalArgumentException(
-          "The commit to undo must be identified by its revision, not by a time.");
+          "The commit to undo must be identified by its revision, not by a time or a tag.");
     }
   }
 
@@ -34,7 +42,7 @@ public record Revert(@Nullable Scan range, StorePoint target, boolean isOfCommit
    * null, the request reverts the whole store.
    */
   public Revert(@Nullable Scan range, StorePoint target, boolean dryRun) {
-    this(range, target, false, dryRun);
+    this(range, target, false, dryRun, false, false);
   }
 
   private static void requireBound(Scan range) {
@@ -65,17 +73,7 @@ public record Revert(@Nullable Scan range, StorePoint target, boolean isOfCommit
    * fails with status 412 if a key that the commit wrote has been changed since.
    */
   public static Revert commit(long revision) {
-    return new Revert(null, StorePoint.of(revision), true, false);
-  }
-
-  /**
-   * Creates a request that undoes one commit, like {@link #commit}, but skips the keys whose
-   * history at that commit has been pruned or erased. If such keys exist, a request from {@link
-   * #commit} fails with status 410, unless the commit log shows that the commit did not change
-   * those keys.
-   */
-  public static Revert retainedPartOf(long revision) {
-    return new Revert(Scan.all(), StorePoint.of(revision), true, false);
+    return new Revert(null, StorePoint.of(revision), true, false, false, false);
   }
 
   /**
@@ -84,8 +82,8 @@ public record Revert(@Nullable Scan range, StorePoint target, boolean isOfCommit
    * @throws IllegalArgumentException if the range covers all keys
    */
   public Revert within(Scan keys) {
-    requireBound(keys);
-    return new Revert(keys, target, isOfCommit, dryRun);
+
+    return new Revert(keys, target, isOfCommit, dryRun, skipsMissing, isForced);
   }
 
   /**
@@ -93,6 +91,22 @@ public record Revert(@Nullable Scan range, StorePoint target, boolean isOfCommit
    * requires only read access.
    */
   public Revert asDryRun() {
-    return new Revert(range, target, isOfCommit, true);
+    return new Revert(range, target, isOfCommit, true, skipsMissing, isForced);
+  }
+
+  /**
+   * Returns a copy of this request that leaves out the keys whose earlier state is pruned or
+   * erased, instead of failing with status 410. {@link RevertResult#leftOut} lists those keys.
+   */
+  public Revert skippingMissing() {
+    return new Revert(range, target, isOfCommit, dryRun, true, isForced);
+  }
+
+  /**
+   * Returns a copy of this request that also writes the Kubernetes objects for which it would fail
+   * with {@code UNSAFE_REVERT}.
+   */
+  public Revert forced() {
+    return new Revert(range, target, isOfCommit, dryRun, skipsMissing, true);
   }
 }

@@ -19,6 +19,7 @@ import java.util.List;
  * @param bytes the size of the keys and values that are written, in bytes
  * @param tooLarge whether a dry run found that the revert exceeds the size limit of a transaction
  * @param firstKeys for a dry run, the first 20 keys that the revert would write; otherwise empty
+ * @param leftOut the keys that the request has excluded
  */
 public record RevertResult(
     long revision,
@@ -30,7 +31,25 @@ public record RevertResult(
     boolean jobsLeftAlone,
     long bytes,
     boolean tooLarge,
-    List<VarveKey> firstKeys) {
+    List<VarveKey> firstKeys,
+    LeftOut leftOut) {
+  /**
+   * The keys that a revert has left out on request.
+   *
+   * @param skipped the first 100 ranges whose earlier state is pruned or erased
+   * @param skippedRanges the number of all such ranges
+   * @param partial whether the undone commit may have keys outside of the requested range
+   */
+  public record LeftOut(List<Scan> skipped, int skippedRanges, boolean partial) {
+    /** Nothing was left out. */
+    public static final LeftOut NOTHING = new LeftOut(List.of(), 0, false);
+
+    /** Creates the record with an unmodifiable copy of the list. */
+    public LeftOut {
+      skipped = List.copyOf(skipped);
+    }
+  }
+
   /** Creates the record with an unmodifiable copy of the list. */
   public RevertResult {
     firstKeys = List.copyOf(firstKeys);

@@ -133,6 +133,13 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     return new HttpEntryReader(transport, transport::send, BASE, "at=" + time);
   }
 
+  /** Returns a reader of a past state. Each read looks a tag up anew, for the keys of that read. */
+  public EntryReader at(StorePoint point) {
+    return point instanceof StorePoint.AtTime time
+        ? at(time.time())
+        : new HttpEntryReader(transport, transport::send, BASE, "revision=" + point);
+  }
+
   /**
    * Returns the entries of a range, streamed from the server in a single response. For many
    * entries, this method is faster than {@link #scan}. You must close the stream, and must consume
@@ -187,7 +194,16 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    *     state
    */
   public Stream<KeyDifference> diff(Scan range, StorePoint from, @Nullable StorePoint to) {
-    return between(from, to).diff(range);
+    return diff(range, from, to, MissingKeys.REFUSE);
+  }
+
+  /**
+   * Compares like {@link #diff(Scan, StorePoint, StorePoint)}, where a part of the past may be
+   * gone.
+   */
+  public Stream<KeyDifference> diff(
+      Scan range, StorePoint from, @Nullable StorePoint to, MissingKeys missing) {
+    return between(from, to).diff(range, missing == MissingKeys.SKIP);
   }
 
   /**
@@ -195,7 +211,16 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * transferring their values.
    */
   public Stream<VarveKey> diffKeys(Scan range, StorePoint from, @Nullable StorePoint to) {
-    return between(from, to).diffKeys(range);
+    return diffKeys(range, from, to, MissingKeys.REFUSE);
+  }
+
+  /**
+   * Compares like {@link #diffKeys(Scan, StorePoint, StorePoint)}, where a part of the past may be
+   * gone.
+   */
+  public Stream<VarveKey> diffKeys(
+      Scan range, StorePoint from, @Nullable StorePoint to, MissingKeys missing) {
+    return between(from, to).diffKeys(range, missing == MissingKeys.SKIP);
   }
 
   /**
@@ -214,15 +239,20 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * Returns the keys that one commit changed, in key order, each with its entry before and after
    * the commit. The stream fetches the results page by page.
    *
-   * <p>Keys that the caller may not read are omitted. If the commit is no longer in the commit log,
-   * keys whose history has been pruned or erased are omitted too; see {@link CommitInfo#isInLog}.
+   * <p>Keys that the caller may not read are omitted. The call fails with {@code REVISION_PRUNED}
+   * if the history of one of the keys is gone.
    *
    * @param range the keys of interest, such as {@link Scan#all}
    * @throws VarveException with status 404 if no commit has this revision, or with status 410 if
    *     the keys of the commit have been pruned
    */
   public Stream<KeyDifference> changes(long revision, Scan range) {
-    return newest.changes(revision, range);
+    return changes(revision, range, MissingKeys.REFUSE);
+  }
+
+  /** Reads like {@link #changes(long, Scan)}, where a part of the past may be gone. */
+  public Stream<KeyDifference> changes(long revision, Scan range, MissingKeys missing) {
+    return newest.changes(revision, range, missing == MissingKeys.SKIP);
   }
 
   private HttpEntryReader between(StorePoint from, @Nullable StorePoint to) {
@@ -238,7 +268,27 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    *     size says: 20 by default, and at most 1,000
    */
   public Stream<LogEntry> log(Scan range) {
-    return newest.log(range);
+    return newest.log(range, false);
+  }
+
+  /** Lists commits like {@link #log}, which leaves out those that only extended expiries. */
+  public Stream<LogEntry> logWithRenewals(Scan range) {
+    return newest.log(range, true);
+  }
+
+  /**
+   * Returns the revision up to which the {@link #log} of a range has gaps, and from which on all of
+   * the range can be read. Returns 0 if nothing was pruned or erased.
+   */
+  public long prunedTo(Scan range) {
+    return transport
+        .send(Call.read(BASE + "/log" + RequestPaths.scan(range, "before=0")))
+        .read(page -> page.path("prunedToRevision").asLong(0));
+  }
+
+  /** Returns the tags of a range. Sends no request. */
+  public VarveTags tags(Scan range) {
+    return new VarveTags(transport, range);
   }
 
   /**

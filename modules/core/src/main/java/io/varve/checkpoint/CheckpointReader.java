@@ -4,6 +4,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.mvcc.recovery.RestorePreparer;
+import io.varve.mvcc.schema.ErasureLedger;
 import io.varve.mvcc.schema.ErasureTable;
 import io.varve.storage.StorageFile;
 import io.varve.storage.StorageService;
@@ -65,6 +66,17 @@ public final class CheckpointReader {
    */
   long erasedTo(Path database) {
     return reading(database, storage -> new ErasureTable(storage).erasedTo());
+  }
+
+  /** Adds the erasures of the store in {@code database} to a ledger of the same lineage. */
+  void copyErasures(Path database, ErasureLedger ledger) {
+    var _ =
+        reading(
+            database,
+            storage -> {
+              ledger.adopt(storage);
+              return true;
+            });
   }
 
   /** The name of the log of the store in {@code database}, or null if it has none. */

@@ -5,8 +5,10 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.mvcc.ErasureReplay;
 import io.varve.mvcc.recovery.RestorePreparer;
 import io.varve.mvcc.schema.CoordinationTable;
+import io.varve.mvcc.schema.ErasureLedger;
 import io.varve.storage.StorageService;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +38,10 @@ final class CheckpointRestorer {
   /** Spare disk space for the engine, which writes a little when it opens the copy. */
   private static final long SPARE_BYTES = 16L << 20;
 
-  /** The directory in which a restore at startup keeps the stores that it has replaced. */
+  /**
+   * The directory in which a forced restore, or one at startup, keeps the stores that it has
+   * replaced.
+   */
   static final String REPLACED = "replaced";
 
   private final Path dataDirectory;
@@ -147,6 +152,7 @@ final class CheckpointRestorer {
     Revision revision = staged.revision();
     long above = RevisionJump.ceiling(Math.max(lastAssigned, staged.ceiling()), clock.instant());
     Revision ceiling;
+    boolean hasErasures;
     List<String> warnings = new ArrayList<>(staged.warnings());
     try (StorageService copy = engine.open(staging)) {
       if (CoordinationTable.wasUsed(copy)) {
@@ -157,6 +163,13 @@ final class CheckpointRestorer {
       ceiling =
           RestorePreparer.prepare(
               copy, revision, staged.time(), clock.instant(), newId, above, replacedLog());
+      hasErasures = adoptErasures(new ErasureLedger(copy), warnings);
+    }
+    if (hasErasures) {
+      Path scratch = staging.resolve("scratch");
+      disk.createDirectories(scratch);
+      warnings.addAll(ErasureReplay.run(() -> engine.open(staging), scratch, clock));
+      disk.deleteTree(scratch);
     }
     if (mark != null) {
       disk.write(staging.resolve(RESTORED), (mark + "\n").getBytes(StandardCharsets.US_ASCII));
@@ -166,6 +179,43 @@ final class CheckpointRestorer {
     disk.sync(dataDirectory);
     DataDirectoryRestore.finish(dataDirectory, disk);
     return new RestoredCheckpoint(staged.id(), newId, revision, ceiling, warnings);
+  }
+
+  /** Copies the erasures of the replaced store. Returns whether any erasures are known now. */
+  private boolean adoptErasures(ErasureLedger ledger, List<String> warnings) {
+    Path database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
+    try {
+      if (hasTables(database)) {
+        content.copyErasures(database, ledger);
+      }
+    } catch (StoreException _) {
+      warnings.add(
+          "The erasures of the replaced store cannot be read, so erased values may be back. Repeat"
+              + " the erasures that the audit log lists.");
+    }
+    return !ledger.list().isEmpty();
+  }
+
+  private static boolean hasTables(Path database) {
+    return FileOperations.list(database).stream()
+        .anyMatch(file -> FileOperations.name(file).endsWith(".sst"));
+  }
+
+  /** Runs a swap, and keeps the replaced store in {@link #REPLACED} if that leaves enough room. */
+  RestoredCheckpoint keepingReplaced(long keepFreeBytes, Supplier<RestoredCheckpoint> swap) {
+    String outcome;
+    try {
+      requireSpace(dataDirectory, keepFreeBytes);
+      outcome = keep(dataDirectory.resolve(DataDirectoryRestore.DATABASE));
+      keepsReplaced = true;
+    } catch (StoreException e) {
+      outcome = "The replaced store is gone, because it could not be kept (" + e.code() + ").";
+    }
+    try {
+      return swap.get().withWarning(outcome);
+    } finally {
+      keepsReplaced = false;
+    }
   }
 
   /** The name of the log of the store in the data directory, which is removed with that store. */
@@ -213,13 +263,11 @@ final class CheckpointRestorer {
         keepsReplaced = lastAssigned > 0;
       } catch (StoreException e) {
         log.warn("Cannot read the store that is replaced: {} The restore continues", e.detail());
-        keepsReplaced =
-            FileOperations.list(database).stream()
-                .anyMatch(file -> FileOperations.name(file).endsWith(".sst"));
+        keepsReplaced = hasTables(database);
       }
       try {
         if (keepsReplaced) {
-          keep(database);
+          log.warn(keep(database));
         }
         return work.apply(Math.max(lastAssigned, RestorePreparer.lastSynced(dataDirectory)));
       } finally {
@@ -230,9 +278,10 @@ final class CheckpointRestorer {
 
   /**
    * Keeps the replaced store by linking its SST files and copying its other files. The other files
-   * cannot be linked, because they change again if the restore fails.
+   * cannot be linked, because they change again if the restore fails. Returns a sentence for the
+   * operator.
    */
-  private void keep(Path database) {
+  private String keep(Path database) {
     Path parent = dataDirectory.resolve(REPLACED);
     String stamp = CheckpointId.stampOf(clock.instant());
     Path kept = parent.resolve(stamp);
@@ -252,9 +301,7 @@ final class CheckpointRestorer {
     }
     disk.syncTree(kept);
     disk.sync(parent);
-    log.warn(
-        "The replaced store is kept in {}, and its commit log stays where it is. Delete both once"
-            + " you no longer need them; see \"After a restore\" in docs/operate/backup.md",
-        kept);
+    return "The replaced store is kept in %s/%s of the data directory, and its commit log stays where it is. Delete both once you no longer need them; see \"After a restore\" in docs/operate/backup.md"
+        .formatted(REPLACED, FileOperations.name(kept));
   }
 }

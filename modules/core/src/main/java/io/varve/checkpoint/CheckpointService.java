@@ -5,10 +5,10 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.StoreId;
-import io.varve.mvcc.CheckpointDescriptor;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.ScrubTask;
 import io.varve.mvcc.read.StateDigest;
+import io.varve.mvcc.recovery.CheckpointDescriptor;
 import io.varve.mvcc.schema.StoreFormat;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -416,6 +416,14 @@ public final class CheckpointService {
                 return work.apply(lastAssigned);
               }
             });
+  }
+
+  /**
+   * Runs the work of a {@link StoreRestarter}, and keeps the files of the closed store, unless
+   * fewer than {@code keepFreeBytes} are free. A warning of the result says which happened.
+   */
+  public RestoredCheckpoint keepingReplaced(long keepFreeBytes, Supplier<RestoredCheckpoint> work) {
+    return restorer.keepingReplaced(keepFreeBytes, work);
   }
 
   private CheckpointManifest requireValid(CheckpointId id) {

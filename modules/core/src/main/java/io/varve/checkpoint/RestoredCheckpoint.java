@@ -3,6 +3,7 @@ package io.varve.checkpoint;
 import io.varve.model.Revision;
 import io.varve.model.StoreId;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The result of a restore: the checkpoint, the new id of the store, and the restored revision. The
@@ -11,4 +12,13 @@ import java.util.List;
  * @param warnings see {@link RestoreSource.Copy#warnings}
  */
 public record RestoredCheckpoint(
-    String id, StoreId storeId, Revision revision, Revision ceiling, List<String> warnings) {}
+    String id, StoreId storeId, Revision revision, Revision ceiling, List<String> warnings) {
+  RestoredCheckpoint withWarning(String warning) {
+    return new RestoredCheckpoint(
+        id,
+        storeId,
+        revision,
+        ceiling,
+        Stream.concat(warnings.stream(), Stream.of(warning)).toList());
+  }
+}

@@ -75,6 +75,9 @@ import org.jspecify.annotations.Nullable;
  * is negative or greater than 2<sup>53</sup> - 1.
  */
 public final class Varve implements AutoCloseable {
+  /** What {@link #write} returns if it changed nothing. No method accepts it as a revision. */
+  public static final long NO_COMMIT = -1;
+
   private static final TransactionOptions SERIALIZABLE =
       TransactionOptions.DEFAULTS.with(Duration.ofMinutes(5));
 
@@ -221,20 +224,20 @@ public final class Varve implements AutoCloseable {
    * Runs {@code work} in a serializable transaction, and returns the revision of the commit. This
    * method retries and fails in the same way as {@link #execute}.
    *
-   * <p>If {@code work} changes nothing, there is no commit, and this method returns the revision
-   * that the transaction has read. To find out whether a commit took place, use {@link #execute}
-   * and {@link Committed#wrote}.
+   * <p>If {@code work} changes nothing, there is no commit, and this method returns {@link
+   * #NO_COMMIT}. To get the revision that was read, use {@link #execute}.
    *
    * @param work the function that reads and writes; it can run more than once
-   * @return the revision of the commit, or the revision that was read if nothing was written
+   * @return the revision of the commit, or {@link #NO_COMMIT}
    */
   public long write(Consumer<Transaction> work) {
-    return execute(
+    Committed<Boolean> done =
+        execute(
             transaction -> {
               work.accept(transaction);
               return true;
-            })
-        .revision();
+            });
+    return done.wrote() ? done.revision() : NO_COMMIT;
   }
 
   /**
@@ -349,7 +352,8 @@ public final class Varve implements AutoCloseable {
    */
   public Committed<Long> revert(Range range, long revision) {
     var target = new ReadPoint.AtRevision(new Revision(revision));
-    return revert(new RevertRequest.ToState(range.toKeyRange(), target, null, false));
+    return revert(
+        new RevertRequest.ToState(range.toKeyRange(), target, null, RevertRequest.Options.STRICT));
   }
 
   /**
@@ -365,7 +369,7 @@ public final class Varve implements AutoCloseable {
   public Committed<Long> revertCommit(long revision) {
     var commit = new Revision(revision);
     KeyRanges keys = call(() -> stores.store().commitReader().keysOf(commit, KeyRanges.ALL));
-    return revert(new RevertRequest.OfCommit(keys, commit, false));
+    return revert(new RevertRequest.OfCommit(keys, commit, RevertRequest.Options.STRICT));
   }
 
   private Committed<Long> revert(RevertRequest request) {

@@ -50,7 +50,7 @@ public final class Watch implements AutoCloseable {
     this.stores = stores;
     this.range = range;
     this.storeId = session.store().storeId();
-    this.watcher = session.feed().watch(range, after);
+    this.watcher = session.feed().watchWithHistory(range, after);
   }
 
   /**
@@ -59,10 +59,10 @@ public final class Watch implements AutoCloseable {
    * @param timeout the maximum time to wait
    * @return the next commit, or an empty result if no commit has arrived within the timeout or if
    *     this watch is closed
-   * @throws StoreException with {@code REVISION_PRUNED} if the commit log no longer contains the
-   *     next commit; with {@code REVISION_LOST} if a checkpoint was restored; with {@code
-   *     SHUTTING_DOWN} if the store is closed; or with {@code STORE_UNAVAILABLE} while the store is
-   *     being reopened. After {@code STORE_UNAVAILABLE}, a later call continues the watch.
+   * @throws StoreException with {@code REVISION_PRUNED} if neither the commit log nor the history
+   *     contains the next commit; with {@code REVISION_LOST} if a checkpoint was restored; with
+   *     {@code SHUTTING_DOWN} if the store is closed; or with {@code STORE_UNAVAILABLE} while the
+   *     store is being reopened. After {@code STORE_UNAVAILABLE}, a later call continues the watch.
    * @throws InterruptedException if the calling thread is interrupted; a later call continues the
    *     watch
    */
@@ -122,7 +122,7 @@ public final class Watch implements AutoCloseable {
     if (session.feed().isEnded()) {
       throw StoreErrors.shuttingDown();
     }
-    Watcher next = session.feed().watch(range, new Revision(watcher.position()));
+    Watcher next = session.feed().watchWithHistory(range, new Revision(watcher.position()));
     watcher.close();
     watcher = next;
   }

@@ -36,8 +36,8 @@ public final class ChangeFeed {
   private static final long NEAR_REVISIONS = 10_000;
 
   /**
-   * The maximum heap bytes of the commits that one watcher gets from the history instead of the
-   * log.
+   * The maximum heap bytes of the commits that one watcher gets at a time from the history instead
+   * of the log.
    */
   private static final long REPLAY_BYTES = HeapShare.of(64, 4 << 20);
 
@@ -87,6 +87,18 @@ public final class ChangeFeed {
     CommitReader.Batch unchanged = commits.fromHistory(range, start.position(), 0);
     Revision from = unchanged == null ? after : new Revision(unchanged.upTo());
     return add(new Watcher(this, range, commits.after(from), 0, null));
+  }
+
+  /**
+   * Watches like {@link #watch(KeyRange, Revision)}, but rebuilds the commits that were trimmed
+   * from the log {@linkplain CommitReader#fromHistory from the history}. Throws only if that fails
+   * too.
+   */
+  public Watcher watchWithHistory(KeyRange range, Revision after) {
+    CommitReader.Reader start = commits.afterEvenIfTrimmed(after);
+    boolean isInHistory = commits.fromHistory(range, start.position(), REPLAY_BYTES) != null;
+    return add(
+        new Watcher(this, range, isInHistory ? start : commits.after(after), REPLAY_BYTES, null));
   }
 
   /**

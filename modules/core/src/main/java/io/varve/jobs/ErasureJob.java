@@ -98,12 +98,13 @@ public final class ErasureJob implements Job<Long> {
    * @param deletion options for a commit that deletes the keys and the jobs first, so that their
    *     current values are erased too; or null to keep the current values
    */
-  public Erasure order(KeyRange range, @Nullable TransactionOptions deletion) {
+  public Erasure.Ordered order(KeyRange range, @Nullable TransactionOptions deletion) {
     if (cluster != null) {
       cluster.requireSupport();
     }
     deleteExpiredKeys();
     StoreSession session = stores.current();
+    long jobs = 0;
     if (deletion != null) {
       var _ =
           session
@@ -118,9 +119,11 @@ public final class ErasureJob implements Job<Long> {
                     }
                     return true;
                   });
-      session.transactions().coordinator().queues().purge(range);
+      jobs = session.transactions().coordinator().queues().purge(range);
     }
-    return session.store().eraser().order(range);
+    Erasure.Ordered ofKeys = session.store().eraser().order(range);
+    return new Erasure.Ordered(
+        ofKeys.erasure(), ofKeys.oldValues() + jobs, ofKeys.currentValues(), ofKeys.tags());
   }
 
   /**

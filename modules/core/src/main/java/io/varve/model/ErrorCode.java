@@ -48,6 +48,12 @@ public enum ErrorCode {
   /** No hold has the given id. A hold protects a revision from being pruned. */
   HOLD_NOT_FOUND("Hold not found", false),
 
+  /** No tag of the given name covers the requested keys. */
+  TAG_NOT_FOUND("Tag not found", false),
+
+  /** A revert would bring back a value that harms the program which owns the key. */
+  UNSAFE_REVERT("Unsafe revert", false),
+
   /** No checkpoint has the given id. */
   CHECKPOINT_NOT_FOUND("Checkpoint not found", false),
 

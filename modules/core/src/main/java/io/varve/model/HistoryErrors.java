@@ -4,10 +4,14 @@ import static io.varve.model.StoreErrors.context;
 import static io.varve.model.StoreErrors.error;
 
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the errors of reads by time, diffs and reverts. */
 public final class HistoryErrors {
+  private static final int NAMED_RANGES = 5;
+
   private HistoryErrors() {}
 
   /** A restore has replaced the store that an embedded watch has followed. */
@@ -24,13 +28,81 @@ public final class HistoryErrors {
         "from", "from (%s) is later than to (%s). Swap the two.".formatted(from, to));
   }
 
-  /** A range is pruned at {@code time}; it can be read from {@code oldestTime} on. */
-  public static StoreException timePruned(Instant time, Instant oldestTime, Revision oldest) {
+  /** Some keys are pruned at {@code requested}; they can be read from {@code oldest} on. */
+  public static StoreException pruned(Revision requested, KeyRanges missing, Revision oldest) {
     return error(
         ErrorCode.REVISION_PRUNED,
-        "The state at %s is pruned; the oldest time that can be read is %s (revision %s)."
-            .formatted(time, oldestTime, oldest),
+        "Revision %s is pruned or erased for %s; the oldest revision that can be read without a hold or a tag is %s. The history of a key may still list older versions."
+            .formatted(requested, describe(missing), oldest),
+        context("requested", requested.value(), "oldestRevision", oldest.value()));
+  }
+
+  /** Some keys are pruned at {@code time}; they can be read from {@code oldestTime} on. */
+  public static StoreException timePruned(
+      Instant time, KeyRanges missing, Instant oldestTime, Revision oldest) {
+    return error(
+        ErrorCode.REVISION_PRUNED,
+        "The state at %s is pruned or erased for %s; the oldest time that can be read is %s (revision %s)."
+            .formatted(time, describe(missing), oldestTime, oldest),
         context("oldestRevision", oldest.value(), "oldestTime", oldestTime.toString()));
+  }
+
+  /** Names the first ranges of a set for people, and counts the others. */
+  public static String describe(KeyRanges keys) {
+    int more = keys.ranges().size() - NAMED_RANGES;
+    return keys.ranges().stream()
+            .limit(NAMED_RANGES)
+            .map(HistoryErrors::describe)
+            .collect(Collectors.joining(", "))
+        + (more > 0 ? " and " + more + " more" : "");
+  }
+
+  private static String describe(KeyRange range) {
+    Key end = range.end();
+    if (range.isSingle()) {
+      return "the key " + range.first();
+    } else if (range.equals(KeyRange.prefix(range.first()))) {
+      return "the prefix " + range.first();
+    }
+    return (range.start() == null
+            ? "all keys"
+            : "the keys " + bound(range.first(), "from ", "after "))
+        + (end == null ? "" : bound(end, " below ", " up to "));
+  }
+
+  /** Shows a bound that directly follows a key by that key, which people can read. */
+  private static String bound(Key bound, String ifOwn, String ifSuccessor) {
+    int last = bound.length() - 1;
+    return last > 0 && bound.array()[last] == 0
+        ? ifSuccessor + Key.wrap(Arrays.copyOf(bound.array(), last))
+        : ifOwn + bound;
+  }
+
+  /** No tag of this name belongs to a prefix that contains all of {@code range}. */
+  public static StoreException tagNotFound(String name, KeyRange range) {
+    return StoreErrors.of(
+        ErrorCode.TAG_NOT_FOUND,
+        "There is no tag %s for %s. A tag is valid only within its prefix; varve tags lists the tags."
+            .formatted(name, describe(range)));
+  }
+
+  /** The owner of a key has found that its earlier value would do harm. */
+  public static StoreException unsafeRevert(Key key, String danger) {
+    return error(
+        ErrorCode.UNSAFE_REVERT,
+        "The revert of %s is not safe. %s Nothing was reverted. To revert anyway, add --force (force=true)."
+            .formatted(key, danger),
+        context("key", key.toString()));
+  }
+
+  /** The caller may take back only the changes that a commit made to {@code allowed}. */
+  public static StoreException commitBeyondGrants(
+      StoreException forbidden, Revision commit, KeyRanges allowed) {
+    return error(
+        forbidden.code(),
+        "Commit %s may also have changed keys that you may not revert. Nothing was reverted. To take back only your part, name a range with --prefix (prefix); your grants cover %s."
+            .formatted(commit, describe(allowed)),
+        forbidden.context());
   }
 
   /** The commits around {@code time} were timestamped by a wrong clock. */
@@ -59,21 +131,6 @@ public final class HistoryErrors {
                 + " reverted. Repeat the dry run, and pass its revision as ifUnchangedSince.")
             .formatted(since, key, written),
         context("key", key.toString()));
-  }
-
-  /**
-   * Converts an error from reading the states before and after a commit into the error of a revert
-   * of that commit.
-   */
-  public static StoreException ofCommitToTakeBack(StoreException read) {
-    return read.code() == ErrorCode.REVISION_PRUNED
-        ? error(
-            read.code(),
-            "The commit may have changed keys whose history at that revision is pruned or"
-                + " erased. Nothing was reverted. To take back the keys that varve show lists, add"
-                + " --whole, or set whole to true.",
-            read.context())
-        : ofRevertTarget(read);
   }
 
   /** A key no longer has the value that {@code commit} gave it. */
@@ -110,8 +167,8 @@ public final class HistoryErrors {
         switch (read.code()) {
           case REVISION_PRUNED ->
               read.detail()
-                  + " Nothing was reverted. Revert to a later state, or restore a backup"
-                  + " elsewhere and copy the keys from there.";
+                  + " Nothing was reverted. To revert the other keys, add --skip-missing"
+                  + " (skipMissing=true). A backup may still have the missing keys.";
           case REVISION_IN_FUTURE ->
               ("The target of the revert is in the future; the newest revision is %s. Revert"
                       + " to an earlier state.")

@@ -36,6 +36,11 @@ public record KeyRanges(List<KeyRange> ranges) {
     return new KeyRanges(List.copyOf(joined));
   }
 
+  /** Returns the keys of one range. */
+  public static KeyRanges of(KeyRange range) {
+    return of(List.of(range));
+  }
+
   public boolean isEmpty() {
     return ranges.isEmpty();
   }
@@ -45,27 +50,33 @@ public record KeyRanges(List<KeyRange> ranges) {
    * empty range.
    */
   public boolean cover(KeyRange asked) {
-    for (KeyRange range : ranges) {
-      if (asked.isEmpty() || range.intersection(asked).equals(asked)) {
-        return true;
-      }
+    if (asked.isEmpty()) {
+      return !isEmpty();
     }
-    return false;
+    int first = firstEndingAfter(asked.start());
+    return first < ranges.size() && ranges.get(first).intersection(asked).equals(asked);
   }
 
   /** Whether a key of {@code asked} is in the set. */
   public boolean touch(KeyRange asked) {
+    int first = firstEndingAfter(asked.start());
+    return first < ranges.size() && begins(ranges.get(first), asked);
+  }
+
+  /** Returns the index of the first range that ends above a key, or the number of ranges. */
+  private int firstEndingAfter(@Nullable Key key) {
     int low = 0;
     int high = ranges.size();
-    while (low < high) { // finds the first range that ends after the start of the asked one
+    while (low < high) {
       int middle = (low + high) >>> 1;
-      if (begins(asked, ranges.get(middle))) {
+      Key end = ranges.get(middle).end();
+      if (key == null || end == null || key.compareTo(end) < 0) {
         high = middle;
       } else {
         low = middle + 1;
       }
     }
-    return low < ranges.size() && begins(ranges.get(low), asked);
+    return low;
   }
 
   /** Whether {@code range} begins before the end of {@code other}. */
@@ -74,12 +85,8 @@ public record KeyRanges(List<KeyRange> ranges) {
   }
 
   public boolean contains(Key key) {
-    for (int i = 0; i < ranges.size(); i++) {
-      if (ranges.get(i).contains(key)) {
-        return true;
-      }
-    }
-    return false;
+    int first = firstEndingAfter(key);
+    return first < ranges.size() && ranges.get(first).contains(key);
   }
 
   /** Returns the keys that are in either set. */
@@ -92,9 +99,28 @@ public record KeyRanges(List<KeyRange> ranges) {
     return of(other.ranges.stream().flatMap(range -> within(range).stream()).toList());
   }
 
+  /** Returns the keys of this set that {@code other} does not have. */
+  public KeyRanges minus(KeyRanges other) {
+    List<KeyRange> gaps = new ArrayList<>();
+    Key from = null;
+    for (KeyRange range : other.ranges) {
+      if (!range.first().equals(Key.LOWEST)) {
+        gaps.add(new KeyRange(from, range.start()));
+      }
+      from = range.end();
+    }
+    if (from != null || other.isEmpty()) {
+      gaps.add(new KeyRange(from, null));
+    }
+    return of(gaps).intersection(this);
+  }
+
   /** The keys of {@code range} that are in the set, in order. */
   public List<KeyRange> within(KeyRange range) {
-    return ranges.stream().filter(range::overlaps).map(range::intersection).toList();
+    return ranges.subList(firstEndingAfter(range.start()), ranges.size()).stream()
+        .takeWhile(range::overlaps)
+        .map(range::intersection)
+        .toList();
   }
 
   /**

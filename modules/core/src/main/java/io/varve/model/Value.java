@@ -120,6 +120,13 @@ public final class Value {
     return expiresAtMs != NEVER && expiresAtMs <= timeMs;
   }
 
+  /** Whether this value equals {@code earlier}, except that it has a later expiry. */
+  public boolean extendsExpiryOf(Value earlier) {
+    return earlier.expiresAtMs != NEVER
+        && expiresAtMs > earlier.expiresAtMs
+        && earlier.expiringAt(expiresAtMs).equals(this);
+  }
+
   /** Returns an empty value with the same expiry as this value. */
   public Value expiryOnly() {
     return expiresAtMs == NEVER ? EMPTY : EMPTY.expiringAt(expiresAtMs);

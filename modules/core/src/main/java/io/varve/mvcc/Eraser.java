@@ -7,21 +7,22 @@ import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.history.Erasure;
 import io.varve.model.history.Hold;
+import io.varve.mvcc.gc.ErasureSurvey;
+import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.ErasureTable;
 import io.varve.mvcc.schema.VersionTables;
+import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageService;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,7 @@ public final class Eraser {
 
   private final MvccStore store;
   private final StorageService storage;
+  private final VersionTables tables;
   private final ErasureTable table;
   private final LoggedRetention logged;
   private final RetentionManager retention;
@@ -61,7 +63,7 @@ public final class Eraser {
    * For each erasure that is delayed by open snapshots, the revisions that were in use when the
    * erasure was last attempted.
    */
-  private final Map<Erasure, long[]> heldBack = new HashMap<>();
+  private final Map<Erasure, Set<HeldRevisions.Held>> heldBack = new HashMap<>();
 
   /** The erasures that have passed all steps, while an earlier erasure has not. */
   private final Set<Erasure> purged = new HashSet<>();
@@ -83,41 +85,50 @@ public final class Eraser {
    */
   private record Purge(List<Erasure> erasures, long sealed, Set<String> files) {}
 
-  Eraser(
-      MvccStore store,
-      StorageService storage,
-      LoggedRetention logged,
-      RetentionManager retention,
-      MaintenanceCoordinator maintenance,
-      SnapshotRegistry registry,
-      @Nullable BackupPin backup) {
+  Eraser(MvccStore store, StoreParts parts) {
     this.store = store;
-    this.storage = storage;
+    this.storage = parts.storage;
+    this.tables = parts.tables;
     this.table = new ErasureTable(storage);
-    this.logged = logged;
-    this.retention = retention;
-    this.maintenance = maintenance;
-    this.registry = registry;
-    this.backup = backup;
+    this.logged = parts.logged;
+    this.retention = parts.retention;
+    this.maintenance = parts.maintenance;
+    this.registry = parts.registry;
+    this.backup = parts.settings.logs().backup();
     this.newestAtStart = table.list().stream().mapToLong(Erasure::revision).max().orElse(0);
   }
 
   /**
    * Orders the erasure of all versions in {@code range} that are superseded now, and returns the
-   * erasure once the order is durable. Throws the same errors as a commit, and {@code
-   * STORE_UNAVAILABLE} on a follower.
+   * erasure once the order is durable. Scans the range, and takes it from the tags that keep such a
+   * version. Throws the same errors as a commit, and {@code STORE_UNAVAILABLE} on a follower.
    */
-  public Erasure order(KeyRange range) {
+  public Erasure.Ordered order(KeyRange range) {
+    store.commits().requireWritable();
     long upTo = store.visible().value();
     long deadlineNanos = System.nanoTime() + READER_TIMEOUT.toNanos();
     while (registry.oldestReader() < upTo && System.nanoTime() - deadlineNanos < 0) {
       LockSupport.parkNanos(READER_POLL_INTERVAL.toNanos());
     }
-    long revision = retention.orderErasure(range, upTo);
-    return list().stream()
-        .filter(erasure -> erasure.revision() == revision)
-        .findAny()
-        .orElseThrow();
+    var _ = store.flush();
+    return store
+        .tags()
+        .betweenChanges(
+            () -> {
+              var survey = new ErasureSurvey(tables, range, upTo, store.tags().list());
+              store
+                  .holds()
+                  .replace(
+                      survey.affected().stream()
+                          .map(tag -> tag.without(KeyRanges.of(range)))
+                          .toList());
+              long revision = retention.orderErasure(range, upTo);
+              return survey.resultOf(
+                  list().stream()
+                      .filter(erasure -> erasure.revision() == revision)
+                      .findAny()
+                      .orElseThrow());
+            });
   }
 
   /** The revision of the newest erasure; 0 if there is none. Reads nothing. */
@@ -192,11 +203,8 @@ public final class Eraser {
    * removal, the range is scanned again only after one of those snapshots has ended.
    */
   private boolean removeVersions(Erasure erasure) {
-    long[] held =
-        LongStream.of(registry.held().in(erasure.range()))
-            .filter(revision -> revision < erasure.upTo())
-            .toArray();
-    if (held.length > 0 && Arrays.equals(held, heldBack.get(erasure))) {
+    Set<HeldRevisions.Held> held = registry.held().below(erasure.upTo(), erasure.range());
+    if (!held.isEmpty() && held.equals(heldBack.get(erasure))) {
       return false;
     }
     boolean isRemoved = maintenance.erase(erasure);
@@ -244,6 +252,8 @@ public final class Eraser {
     }
     storage.compact(
         ColumnFamily.CURRENT, CoordinationTable.lowerBound(), CoordinationTable.upperBound());
+    storage.compact(
+        ColumnFamily.VERSIONS, VersionedKeyCodec.SAFE_POINTS, VersionedKeyCodec.SAFE_POINTS);
     storage.compact(ColumnFamily.META);
     return new Purge(erasures, sealed, new HashSet<>(storage.unlistedFiles()));
   }

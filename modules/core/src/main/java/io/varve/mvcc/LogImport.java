@@ -59,6 +59,10 @@ public final class LogImport implements AutoCloseable {
     replica.apply(List.of(logged));
   }
 
+  MvccStore store() {
+    return store;
+  }
+
   /**
    * Removes the versions that the imported erasure records cover, so that the restored store never
    * serves these versions.

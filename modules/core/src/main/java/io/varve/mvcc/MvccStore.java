@@ -21,6 +21,7 @@ import io.varve.mvcc.read.KeyCounter;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.SnapshotManager;
 import io.varve.mvcc.read.StateDigest;
+import io.varve.mvcc.recovery.CheckpointDescriptor;
 import io.varve.mvcc.recovery.ReopenState;
 import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.IdempotencyTable;
@@ -54,6 +55,7 @@ public final class MvccStore implements AutoCloseable {
   private final StoreMetadata metadata;
   private final StoreShutdown shutdown;
   private final Eraser eraser;
+  private final Tags tags;
   private final KeyCounter keyCounter;
   private final Supplier<@Nullable ReopenState> reopenState;
 
@@ -73,15 +75,8 @@ public final class MvccStore implements AutoCloseable {
     this.metadata = new StoreMetadata(parts);
     this.shutdown = new StoreShutdown(parts);
     this.keyCounter = new KeyCounter(snapshots);
-    this.eraser =
-        new Eraser(
-            this,
-            parts.storage,
-            parts.logged,
-            parts.retention,
-            maintenance,
-            parts.registry,
-            parts.settings.logs().backup());
+    this.eraser = new Eraser(this, parts);
+    this.tags = new Tags(this, parts::allMembersKnowQueuesAndTags);
   }
 
   // Reading.
@@ -254,6 +249,10 @@ public final class MvccStore implements AutoCloseable {
   /** Revisions that stay readable until they are released or expire. */
   public RevisionHolds holds() {
     return parts.holds;
+  }
+
+  public Tags tags() {
+    return tags;
   }
 
   // Maintenance.

@@ -11,6 +11,7 @@ import io.varve.model.Revision;
 import io.varve.mvcc.read.CommitTimes;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.StoreMeta;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -107,13 +108,17 @@ public final class Replica {
     if (memTables.view().bytes() >= settings.memTableLimits().maxBytes()) {
       var _ = maintenance.flush();
     }
+    List<SnapshotRegistry.Lease> guards = new ArrayList<>();
     try {
-      var _ = log.local().write(records);
-      records.forEach(this::applyLogged);
+      List<LogRecord> own =
+          records.stream().map(logged -> holds.localize(logged, guards::add)).toList();
+      var _ = log.local().write(own);
+      own.forEach(this::applyLogged);
     } catch (RuntimeException | Error e) {
       commits.becomeReadOnly("Storing the commits of the leader failed.", e);
       throw e;
     }
+    guards.forEach(SnapshotRegistry.Lease::close); // after a failure, the log may have the tags
     commits.afterApply();
   }
 

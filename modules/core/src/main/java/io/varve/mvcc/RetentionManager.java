@@ -268,7 +268,11 @@ final class RetentionManager {
     long logUpTo = Math.max(olderThan(keepAge), olderThan(LOG_AGE_ON_REQUEST));
     List<PruneOrder> ofCluster = settings.isReplica() ? state.orders() : List.of();
     return new GarbageCollector.Work(
-        state.policy(), rules(), order == null ? ofCluster : List.of(order), logUpTo);
+        state.policy(),
+        rules(),
+        order == null ? ofCluster : List.of(order),
+        logUpTo,
+        maxBytes(state.policy()));
   }
 
   /**

@@ -30,14 +30,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps revisions readable, across restarts, until their holds are released or expire. Thread-safe.
- * Each change is a record of the log, see {@link MetadataLog}; a flush writes the rows of {@link
- * HoldCodec}.
+ * Keeps revisions readable, across restarts, until their holds are released or expire. It also
+ * stores the {@link Tags}, which its public methods leave out. Thread-safe. Each change is a record
+ * of the log, see {@link MetadataLog}; a flush writes the rows of {@link HoldCodec}.
  */
 public final class RevisionHolds {
   /*
@@ -127,14 +129,76 @@ public final class RevisionHolds {
 
   @GuardedBy("writing")
   private void keep(Hold hold) {
-    Entry before = entries.get(hold.id());
-    entries.put(
-        hold.id(),
-        new Entry(
-            hold,
-            before == null
-                ? snapshots.resume(hold.revision().value(), hold.exactKeys())
-                : before.lease));
+    Entry before = entries.put(hold.id(), entryOf(hold));
+    if (before != null) {
+      before.lease.close();
+    }
+  }
+
+  private Entry entryOf(Hold hold) {
+    return new Entry(
+        hold, snapshots.resume(hold.revision().value(), hold.exactKeys(), hold.isTag()));
+  }
+
+  /** Adds or replaces holds, durably. The caller keeps their keys readable until this returns. */
+  void replace(List<Hold> changed) {
+    writing.lock();
+    try {
+      for (Hold hold : changed) {
+        CommitTicket change = order(hold.id(), hold);
+        Entry before = entries.get(hold.id());
+        put(entryOf(hold), change);
+        if (before != null) {
+          before.lease.close();
+        }
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /** Ends a hold or a tag, durably. */
+  void remove(Hold hold) {
+    storeState.requireWritable();
+    writing.lock();
+    try {
+      end(Stream.ofNullable(entries.get(hold.id())).toList());
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /**
+   * Returns a record of another store as this store must log it. A tag of a past revision keeps
+   * only the keys that this store has not pruned.
+   *
+   * @param guards receives a lease to close once the record is applied
+   */
+  LogRecord localize(LogRecord logged, Consumer<SnapshotRegistry.Lease> guards) {
+    if (!(logged instanceof LogRecord.HoldChange change)
+        || change.hold() == null
+        || !change.hold().isTag()) {
+      return logged;
+    }
+    Hold tag = change.hold();
+    SnapshotRegistry.Lease guard = snapshots.tryRegister(tag.revision().value(), true);
+    guards.accept(guard);
+    return new LogRecord.HoldChange(
+        change.revision(),
+        change.previous(),
+        change.timeMs(),
+        change.id(),
+        tag.without(tag.exactKeys().minus(guard.exactKeys())));
+  }
+
+  /** Returns all holds and tags, expired or not, the oldest revision first. */
+  List<Hold> all() {
+    storeState.requireNotClosed();
+    return entries.values().stream().map(Entry::hold).sorted(OLDEST_FIRST).toList();
+  }
+
+  private Stream<Entry> withoutTags() {
+    return entries.values().stream().filter(entry -> !entry.hold.isTag());
   }
 
   @GuardedBy("writing")
@@ -210,7 +274,7 @@ public final class RevisionHolds {
    */
   private KeyRanges keysToHold(SnapshotRegistry.Lease lease) {
     KeyRanges everywhere =
-        entries.values().stream()
+        withoutTags()
             .filter(held -> held.lease.revision() == lease.revision())
             .map(held -> held.hold.exactKeys())
             .reduce(clusterSafePoints.get().exactAt(lease.revision()), KeyRanges::union);
@@ -246,7 +310,7 @@ public final class RevisionHolds {
 
           @Override
           public int extraBytes() {
-            return hold == null ? 0 : RetentionCodec.encodeKeys(hold).length;
+            return hold == null ? 0 : RetentionCodec.encodeKeysAndTag(hold).length;
           }
         });
   }
@@ -269,7 +333,7 @@ public final class RevisionHolds {
   }
 
   private void requireCapacity() {
-    if (entries.size() >= limits.maxCount()) {
+    if (count() >= limits.maxCount()) {
       long nowMs = clock.millis();
       long firstEndMs =
           entries.values().stream()
@@ -290,7 +354,7 @@ public final class RevisionHolds {
   public List<Hold> list() {
     storeState.requireNotClosed();
     Instant now = clock.instant();
-    return entries.values().stream()
+    return withoutTags()
         .filter(entry -> !entry.isOver(now))
         .map(Entry::hold)
         .sorted(OLDEST_FIRST)
@@ -305,7 +369,7 @@ public final class RevisionHolds {
 
   private Entry entry(String id) {
     Entry entry = entries.get(id);
-    if (entry == null || entry.isOver(clock.instant())) {
+    if (entry == null || entry.hold.isTag() || entry.isOver(clock.instant())) {
       throw StoreErrors.holdNotFound();
     }
     return entry;
@@ -366,7 +430,7 @@ public final class RevisionHolds {
 
   /** The lowest held revision at or above {@code from}; {@link Long#MAX_VALUE} if there is none. */
   long lowestFrom(long from) {
-    return entries.values().stream()
+    return withoutTags()
         .mapToLong(entry -> entry.lease.revision())
         .filter(revision -> revision >= from)
         .reduce(Long.MAX_VALUE, Math::min);
@@ -379,6 +443,6 @@ public final class RevisionHolds {
 
   /** The number of holds that are not released yet, including expired holds. */
   int count() {
-    return entries.size();
+    return (int) withoutTags().count();
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.mvcc;
 
+import io.varve.commit.CommitClock;
 import io.varve.commit.CommitObserver;
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;

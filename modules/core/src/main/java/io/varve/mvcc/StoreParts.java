@@ -1,5 +1,6 @@
 package io.varve.mvcc;
 
+import io.varve.commit.CommitClock;
 import io.varve.commit.CommitObserver;
 import io.varve.commit.CommitPipeline;
 import io.varve.commit.RevisionAllocator;
@@ -75,6 +76,7 @@ final class StoreParts {
   final OpenedLog openedLog;
   final SyncedRevisionFile syncedFile;
 
+  final VersionTables tables;
   final StoreMeta meta;
   final StoreFormat format;
   final IdempotencyTable idempotency;
@@ -139,7 +141,7 @@ final class StoreParts {
                     && allMembersRead.test(StoreFormat.ACCOUNTS));
     mirroredRanges = new MirroredRangeTable(meta, idempotency);
     expiries = new ExpiryTable(storage, clock);
-    coordination = new CoordinationTable(storage, this::allMembersKnowQueues);
+    coordination = new CoordinationTable(storage, this::allMembersKnowQueuesAndTags);
     lost = new LostRevisionTable(storage, clock);
 
     // Flushed memtables are retained for conflict checks, as many bytes as may wait for a flush.
@@ -151,7 +153,7 @@ final class StoreParts {
     times = new CommitTimes(memTables, watermarks, new TimeIndex(storage));
     ReadCache cache = new ReadCache(settings.cacheMaxBytes());
     LogPins pins = new LogPins(clock);
-    VersionTables tables = new VersionTables(storage);
+    tables = new VersionTables(storage);
     snapshots =
         new SnapshotManager(
             tables,
@@ -278,7 +280,7 @@ final class StoreParts {
    * A member may be absent if the format of this store shows that the cluster has left 0.4.0
    * behind.
    */
-  private boolean allMembersKnowQueues() {
+  boolean allMembersKnowQueuesAndTags() {
     LogReplication cluster = settings.logs().replication();
     if (cluster == null || cluster.allMembersRead(StoreFormat.COORDINATION)) {
       return true;

@@ -12,6 +12,7 @@ import io.varve.model.history.Attribution;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
 import io.varve.model.history.LogPage;
+import io.varve.mvcc.Tags;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.mvcc.read.Timeline;
@@ -174,10 +175,18 @@ public interface MvccTransactionManager {
    * Passes {@code work} the newest visible revision, and a page of at most {@code limit} commits
    * below the revision {@code before} that changed one of these keys.
    */
-  <T> T log(KeyRanges keys, long before, int limit, BiFunction<Revision, LogPage, T> work);
+  <T> T log(
+      KeyRanges keys,
+      long before,
+      int limit,
+      boolean withRenewals,
+      BiFunction<Revision, LogPage, T> work);
 
   /** Returns the reader of the durable commits, with their keys, authors and messages. */
   CommitReader commitReader();
+
+  /** The named states of the store. */
+  Tags tags();
 
   /** Returns the feed that delivers commits to watchers. */
   ChangeFeed feed();

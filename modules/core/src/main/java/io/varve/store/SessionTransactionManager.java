@@ -13,6 +13,7 @@ import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
 import io.varve.model.history.LogPage;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.Tags;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.SnapshotDiff;
@@ -157,15 +158,29 @@ public final class SessionTransactionManager implements MvccTransactionManager {
   }
 
   @Override
-  public <T> T log(KeyRanges keys, long before, int limit, BiFunction<Revision, LogPage, T> work) {
+  public <T> T log(
+      KeyRanges keys,
+      long before,
+      int limit,
+      boolean withRenewals,
+      BiFunction<Revision, LogPage, T> work) {
     try (Snapshot snapshot = store().snapshot()) {
-      return work.apply(snapshot.revision(), snapshot.log(keys, before, limit));
+      return work.apply(
+          snapshot.revision(),
+          withRenewals
+              ? snapshot.log(keys, before, limit)
+              : snapshot.logWithoutRenewals(keys, before, limit));
     }
   }
 
   @Override
   public CommitReader commitReader() {
     return store().commitReader();
+  }
+
+  @Override
+  public Tags tags() {
+    return store().tags();
   }
 
   @Override

@@ -120,6 +120,8 @@ final class Committer implements AutoCloseable {
       case ReadPoint.Stored _ -> store.snapshot();
       case ReadPoint.AtRevision at ->
           store.snapshotEvenIfPruned(at.revision()).asOf(at.readTimeMs());
+      case ReadPoint.AtTag tag ->
+          store.snapshotEvenIfPruned(store.tags().find(tag.name(), tag.range()).revision());
       case ReadPoint.AtTime at ->
           store.snapshotEvenIfPruned(at.time()).asOf(at.time().toEpochMilli());
     };

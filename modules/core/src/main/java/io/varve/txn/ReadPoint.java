@@ -1,7 +1,9 @@
 package io.varve.txn;
 
+import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.Value;
+import io.varve.model.history.TagName;
 import java.time.Instant;
 
 /** The state of the store that a read asks for. */
@@ -31,4 +33,7 @@ public sealed interface ReadPoint {
 
   /** The state after the last commit at or before a time, without the keys expired by then. */
   record AtTime(Instant time) implements ReadPoint {}
+
+  /** The revision of the tag that has this name for all keys of {@code range}. */
+  record AtTag(TagName name, KeyRange range) implements ReadPoint {}
 }

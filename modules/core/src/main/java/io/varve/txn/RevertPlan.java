@@ -5,8 +5,10 @@ import io.varve.model.Entry;
 import io.varve.model.HistoryErrors;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
+import io.varve.model.ScanPage;
 import io.varve.model.Value;
 import io.varve.model.history.Change;
 import io.varve.model.history.ChangePage;
@@ -21,8 +23,10 @@ import io.varve.txn.options.TransactionLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +47,9 @@ final class RevertPlan {
   private final List<Key> firstKeys = new ArrayList<>();
   private final long nowMs;
   private final List<Write> writes = new ArrayList<>();
+  private final RevertRequest.Options options;
+  private final RevertRule.SafetyCheck safety;
+  private KeyRanges skipped = KeyRanges.NONE;
   private long added;
   private long changed;
   private long removed;
@@ -50,16 +57,48 @@ final class RevertPlan {
   private long bytes;
 
   /**
-   * Creates an empty plan, in which a key that has expired at {@code nowMs} counts as absent.
+   * Creates an empty plan, in which a key that has expired in {@code current} counts as absent.
    *
    * @param owned the range that has a {@link RevertRule} of its own, or null
    * @param meter receives the heap bytes of each write that is kept, and may throw
    */
-  RevertPlan(TransactionLimits limits, long nowMs, @Nullable OwnedRange owned, LongConsumer meter) {
+  RevertPlan(
+      TransactionLimits limits,
+      Snapshot current,
+      RevertRequest.Options options,
+      @Nullable OwnedRange owned,
+      LongConsumer meter) {
     this.owned = owned;
     this.meter = meter;
     this.limits = limits;
-    this.nowMs = nowMs;
+    this.nowMs = current.readTimeMs();
+    this.options = options;
+    this.safety =
+        owned == null || options.isForced()
+            ? RevertRule.SafetyCheck.NONE
+            : Objects.requireNonNull(owned.revertRule())
+                .newSafetyCheck(range -> entries(current, range));
+  }
+
+  private static Stream<Entry> entries(Snapshot state, KeyRange range) {
+    var page = new ScanOptions(PAGE_KEYS, PAGE_BYTES, false, false);
+    return Stream.iterate(
+            Optional.of(state.scan(range, page)),
+            Optional::isPresent,
+            last -> last.map(ScanPage::rest).map(rest -> state.scan(rest, page)))
+        .flatMap(found -> found.orElseThrow().entries().stream());
+  }
+
+  /**
+   * Returns the ranges to revert. Throws REVISION_PRUNED for missing keys that may not be skipped.
+   */
+  List<KeyRange> retained(KeyRanges keys, SnapshotDiff states) {
+    KeyRanges data = owned == null ? keys : keys.minus(ruleOf(owned.prefix()).bookkeeping());
+    if (!options.skipsMissing()) {
+      states.requireExact(data);
+    }
+    skipped = skipped.union(data.minus(states.exactKeys()));
+    return data.minus(skipped).ranges();
   }
 
   /**
@@ -73,8 +112,7 @@ final class RevertPlan {
               rest, since.revision(), new ScanOptions(PAGE_KEYS, PAGE_BYTES, false, true));
       for (Change change : page.changes()) {
         Key key = change.key();
-        if (ruleOf(key).isData(key)
-            && !isLeftAlone(key, valueOf(since.get(key)), valueOf(current.get(key)))) {
+        if (!isLeftAlone(key, valueOf(since.get(key)), valueOf(current.get(key)))) {
           throw HistoryErrors.changedSince(key, change.revision(), since.revision());
         }
       }
@@ -138,8 +176,7 @@ final class RevertPlan {
       DiffPage page = diff.page(rest, PAGE_KEYS, PAGE_BYTES);
       for (Difference each : page.differences()) {
         Key key = each.key();
-        if (ruleOf(key).isData(key)
-            && !isSame(key, valueOf(each.before()), valueOf(each.after()))) {
+        if (!isSame(key, valueOf(each.before()), valueOf(each.after()))) {
           action.accept(each);
         }
       }
@@ -166,6 +203,10 @@ final class RevertPlan {
     } else if (isLeftAlone(key, wanted, now) || isSame(key, wanted, now)) {
       leftAlone++;
       return;
+    }
+    String danger = wanted == null ? null : safety.dangerOf(key, wanted, now);
+    if (danger != null) {
+      throw HistoryErrors.unsafeRevert(key, danger);
     }
     added += now == null ? 1 : 0;
     changed += now != null && wanted != null ? 1 : 0;
@@ -203,12 +244,7 @@ final class RevertPlan {
 
   /** Whether the later value equals the earlier value, except that it has a later expiry. */
   private static boolean isRenewal(@Nullable Value earlier, @Nullable Value later) {
-    return earlier != null
-        && later != null
-        && earlier.expiresAtMs() != Value.NEVER
-        && later.expiresAtMs() != Value.NEVER
-        && later.expiresAtMs() > earlier.expiresAtMs()
-        && earlier.expiringAt(later.expiresAtMs()).equals(later);
+    return earlier != null && later != null && later.extendsExpiryOf(earlier);
   }
 
   private static @Nullable Value valueOf(@Nullable Entry entry) {
@@ -217,7 +253,15 @@ final class RevertPlan {
 
   RevertSummary summary(Revision target) {
     return new RevertSummary(
-        target, added, changed, removed, leftAlone, bytes, isTooLarge(), List.copyOf(firstKeys));
+        target,
+        added,
+        changed,
+        removed,
+        leftAlone,
+        bytes,
+        isTooLarge(),
+        List.copyOf(firstKeys),
+        skipped);
   }
 
   private @Nullable Entry unexpired(@Nullable Entry entry) {

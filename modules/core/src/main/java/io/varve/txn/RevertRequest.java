@@ -11,8 +11,23 @@ public sealed interface RevertRequest {
   /** The keys that the revert may read and write. */
   KeyRanges keys();
 
-  /** Whether to count the writes instead of making them. */
-  boolean isDryRun();
+  Options options();
+
+  default boolean isDryRun() {
+    return options().isDryRun();
+  }
+
+  /**
+   * How a revert runs.
+   *
+   * @param isDryRun whether to count the writes instead of making them
+   * @param skipsMissing whether to leave out the keys whose earlier state is pruned or erased
+   * @param isForced whether to write values that the owner of their keys finds unsafe
+   */
+  record Options(boolean isDryRun, boolean skipsMissing, boolean isForced) {
+    /** A revert that is complete and safe, or is refused. */
+    public static final Options STRICT = new Options(false, false, false);
+  }
 
   /**
    * Sets a range back to an earlier state.
@@ -22,7 +37,7 @@ public sealed interface RevertRequest {
    *     null
    */
   record ToState(
-      KeyRange range, ReadPoint target, @Nullable Revision ifUnchangedSince, boolean isDryRun)
+      KeyRange range, ReadPoint target, @Nullable Revision ifUnchangedSince, Options options)
       implements RevertRequest {
     @Override
     public KeyRanges keys() {
@@ -34,5 +49,5 @@ public sealed interface RevertRequest {
    * Undoes the changes that one commit made to {@code keys}, unless one of the changed keys has
    * changed again since.
    */
-  record OfCommit(KeyRanges keys, Revision commit, boolean isDryRun) implements RevertRequest {}
+  record OfCommit(KeyRanges keys, Revision commit, Options options) implements RevertRequest {}
 }

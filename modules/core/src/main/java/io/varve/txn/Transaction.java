@@ -22,6 +22,7 @@ import io.varve.model.history.RevertSummary;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.read.LatestVersionCheck;
 import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.txn.KeyReservations.Reservation;
 import io.varve.txn.append.GeneratedKeys;
 import io.varve.txn.buffer.OwnWritesScan;
@@ -354,7 +355,7 @@ public final class Transaction implements WriteView, AutoCloseable {
       throw new IllegalStateException("Cannot revert a range that this transaction has written.");
     }
     OwnedRange owned = buffer.hasWrites() ? null : committer.owners().revertible();
-    RevertPlan plan = new RevertPlan(limits, snapshot.readTimeMs(), owned, meter);
+    RevertPlan plan = new RevertPlan(limits, snapshot, request.options(), owned, meter);
     Revision target =
         switch (request) {
           case RevertRequest.ToState toState -> plan(toState, plan);
@@ -385,12 +386,14 @@ public final class Transaction implements WriteView, AutoCloseable {
     Revision unchangedSince = request.ifUnchangedSince();
     if (unchangedSince != null) {
       try (Snapshot since = committer.snapshot(new ReadPoint.AtRevision(unchangedSince))) {
-        plan.requireUnchanged(since, snapshot, range);
+        plan.retained(request.keys(), new SnapshotDiff(since, snapshot))
+            .forEach(part -> plan.requireUnchanged(since, snapshot, part));
       }
     }
     try (Snapshot target = committer.snapshot(request.target())) {
       target.requireRevertTarget();
-      plan.revertTo(target, snapshot, range);
+      plan.retained(request.keys(), new SnapshotDiff(target, snapshot))
+          .forEach(part -> plan.revertTo(target, snapshot, part));
       return target.revision();
     } catch (StoreException e) {
       throw HistoryErrors.ofRevertTarget(e);
@@ -401,10 +404,11 @@ public final class Transaction implements WriteView, AutoCloseable {
   private Revision plan(RevertRequest.OfCommit request, RevertPlan plan) {
     try (Snapshot after = committer.snapshot(new ReadPoint.AtRevision(request.commit()));
         Snapshot before = after.previous()) {
-      request.keys().ranges().forEach(range -> plan.undoCommit(before, after, snapshot, range));
+      plan.retained(request.keys(), new SnapshotDiff(before, after))
+          .forEach(range -> plan.undoCommit(before, after, snapshot, range));
       return before.revision();
     } catch (StoreException e) {
-      throw HistoryErrors.ofCommitToTakeBack(e);
+      throw HistoryErrors.ofRevertTarget(e);
     }
   }
 

@@ -22,6 +22,7 @@ import io.varve.model.status.StoreState;
 import io.varve.model.status.StoreStatus;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.StateDigest;
+import io.varve.mvcc.recovery.CheckpointDescriptor;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.RestorePreparer;
 import io.varve.mvcc.schema.StoreFormat;

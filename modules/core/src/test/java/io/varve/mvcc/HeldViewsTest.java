@@ -142,6 +142,6 @@ final class HeldViewsTest extends CrashFixture {
   }
 
   private void expectPruned(Revision revision) {
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(revision));
+    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().digest(revision, () -> {}));
   }
 }

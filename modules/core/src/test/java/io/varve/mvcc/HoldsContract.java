@@ -103,7 +103,7 @@ abstract class HoldsContract extends CrashFixture {
     store().flush();
 
     prune();
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(rev(2)));
+    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().digest(rev(2), () -> {}));
     assertThat(versions()).containsExactly("a@" + newest, "c@" + newest);
     assertThat(holdRows()).isZero();
     model.checkNewest(store());
@@ -145,10 +145,11 @@ abstract class HoldsContract extends CrashFixture {
   private void checkOnlyHeld(long revision, long lastUnchanged) {
     model.checkAt(store(), revision);
     model.checkNewest(store());
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(rev(revision - 1)));
+    StoreFailure.expect(
+        ErrorCode.REVISION_PRUNED, () -> store().digest(rev(revision - 1), () -> {}));
     model.checkAt(store(), lastUnchanged);
     StoreFailure.expect(
-        ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(rev(lastUnchanged + 1)));
+        ErrorCode.REVISION_PRUNED, () -> store().digest(rev(lastUnchanged + 1), () -> {}));
   }
 
   /** What a start replays it may have to flush. */
@@ -271,11 +272,12 @@ abstract class HoldsContract extends CrashFixture {
     store().flush();
     prune();
 
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> hold(1, HOUR));
     StoreFailure.expect(ErrorCode.REVISION_IN_FUTURE, () -> hold(3, HOUR));
     assertThat(store().holds().list()).isEmpty();
     assertThat(holdRows()).isZero();
     assertThat(store().status().snapshots().open()).isZero();
+    assertThat(KeyRanges.ALL.minus(hold(1, HOUR).exactKeys()).ranges())
+        .containsExactly(KeyRange.single(Key.of("a")));
   }
 
   @Test
@@ -379,7 +381,7 @@ abstract class HoldsContract extends CrashFixture {
     prune();
     assertThat(versions()).containsExactly("a@3");
     assertThat(holdRows()).isZero();
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(rev(1)));
+    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().digest(rev(1), () -> {}));
   }
 
   /** A clock that is set back must not revive a hold whose versions are gone. */
@@ -399,7 +401,7 @@ abstract class HoldsContract extends CrashFixture {
     reopen(settings(Durability.SYNC_ON_COMMIT));
 
     assertThat(store().holds().list()).isEmpty();
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(rev(1)));
+    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().digest(rev(1), () -> {}));
   }
 
   @Test
@@ -599,14 +601,14 @@ abstract class HoldsContract extends CrashFixture {
 
     open(settings(Durability.SYNC_ON_COMMIT));
     assertThat(store().state()).isEqualTo(StoreState.READ_ONLY);
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(rev(1)));
+    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().digest(rev(1), () -> {}));
     assertThat(store().holds().list()).containsExactly(kept);
     crash();
     open(settings(Durability.SYNC_ON_COMMIT).withAcceptDataLoss(true));
     assertThat(store().holds().list()).containsExactly(kept);
     reopenAfterCrash(settings(Durability.SYNC_ON_COMMIT));
     assertThat(store().holds().list()).containsExactly(kept);
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(rev(1)));
+    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().digest(rev(1), () -> {}));
   }
 
   /** With the log off the commits of the failed store are only in its heap. */

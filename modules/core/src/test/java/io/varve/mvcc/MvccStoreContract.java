@@ -606,13 +606,13 @@ abstract class MvccStoreContract extends CrashFixture {
       model.check(held);
       model.checkAt(store(), 4);
       StoreException failure =
-          StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(rev(5)));
+          StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().digest(rev(5), () -> {}));
       assertThat(failure.context()).containsEntry("oldestRevision", 10L);
     }
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(rev(4)));
+    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().digest(rev(4), () -> {}));
     model.checkNewest(store());
     reopenAfterCrash(settings(Durability.SYNC_ON_COMMIT).with(KEEP_ONE));
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(rev(5)));
+    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().digest(rev(5), () -> {}));
     model.checkNewest(store());
     model.checkAt(store(), 0);
   }
@@ -824,7 +824,7 @@ abstract class MvccStoreContract extends CrashFixture {
     assertThat(result.complete()).isTrue();
     assertThat(history("a", 9)).containsExactly("4=v4", "3=v3");
     model.checkFrom(store(), 3);
-    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().snapshotAt(rev(2)));
+    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().digest(rev(2), () -> {}));
     model.checkAt(store(), 0);
     reopenAfterCrash(settings(Durability.SYNC_ON_COMMIT).with(new Retention(2, MINUTE)));
     model.checkFrom(store(), 3);
@@ -1297,7 +1297,6 @@ abstract class MvccStoreContract extends CrashFixture {
                 new KeyWrite(Key.of("a"), false),
                 new KeyWrite(Key.of("b"), true),
                 new KeyWrite(Key.of("c"), false)),
-            false,
             false);
     assertThat(store().commitReader().commit(rev(first), KeyRanges.ALL, 3))
         .as("unflushed")
@@ -1342,8 +1341,7 @@ abstract class MvccStoreContract extends CrashFixture {
     assertThat(part.label()).isEqualTo("label");
     assertThat(store().commitReader().commit(rev(1), KeyRanges.NONE, 2))
         .isEqualTo(
-            new CommitRecord(
-                rev(1), part.time(), null, null, null, List.of(), List.of(), false, false));
+            new CommitRecord(rev(1), part.time(), null, null, null, List.of(), List.of(), false));
   }
 
   @Test
@@ -1563,12 +1561,14 @@ abstract class MvccStoreContract extends CrashFixture {
   /** The commits that the log still has, of those that are in no memtable. */
   private List<Long> logged() {
     List<Long> found = new ArrayList<>();
-    for (long revision = 1; revision <= store().visible().value(); revision++) {
+    for (long revision = store().commitReader().base() + 1;
+        revision <= store().visible().value();
+        revision++) {
       try {
         found.add(
             store().commitReader().commit(rev(revision), KeyRanges.ALL, 0).revision().value());
       } catch (StoreException e) {
-        assertThat(e.code()).isIn(ErrorCode.REVISION_PRUNED, ErrorCode.NOT_FOUND);
+        assertThat(e.code()).isEqualTo(ErrorCode.NOT_FOUND);
       }
     }
     return found;

@@ -22,6 +22,7 @@ import io.varve.model.capacity.IdempotencyAccount;
 import io.varve.model.history.Hold;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
+import io.varve.model.history.TagName;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
@@ -396,6 +397,33 @@ final class ReplicaTest {
     StoreFailure.expect(
         ErrorCode.REVISION_PRUNED,
         () -> leader.holds().add("00000000000000aa", new Revision(old), Duration.ofHours(1), null));
+  }
+
+  @Test
+  void tagOfThePast_keepsOnAFollowerOnlyWhatItStillHas_alsoAfterARestart() {
+    long old = StoreCommits.commit(leader, put("1"), new Write(OTHER, Value.of("v")));
+    StoreCommits.commit(leader, put("2"));
+    leader.flush();
+    now = now.plusSeconds(100);
+    leader.replica().raiseSafePoint(Long.MAX_VALUE);
+    follow();
+    follower.flush();
+    follower.prune(PruneRequest.scheduled(Duration.ofMinutes(1)));
+
+    var _ =
+        leader
+            .tags()
+            .set(new Tags.Request(new TagName("old"), null, new Revision(old), null, false));
+    StoreCommits.commit(leader, new Write(OTHER, Value.of("w")));
+    now = now.plusSeconds(100);
+    leader.replica().raiseSafePoint(Long.MAX_VALUE);
+    pruneBoth();
+    StoreCommits.end(follower);
+    follower = second.open();
+
+    assertThat(read(leader, old)).isEqualTo(Value.of("1"));
+    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> read(follower, old));
+    assertThat(versions(follower, OTHER)).isEqualTo(2);
   }
 
   /** The next page of a scan on a follower may be asked of any node. */

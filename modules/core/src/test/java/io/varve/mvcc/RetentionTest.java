@@ -1,6 +1,7 @@
 package io.varve.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.log.Commit;
@@ -18,10 +19,12 @@ import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.model.history.Attribution;
+import io.varve.model.history.CommitRecord;
 import io.varve.model.history.Hold;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.RetentionStatus;
+import io.varve.model.history.TagName;
 import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.gc.PruneResult;
@@ -35,10 +38,12 @@ import io.varve.storage.StorageIterator;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -64,6 +69,7 @@ final class RetentionTest {
   private static final String[] ETCD_ROWS = {
     "l/1", "k/leased", "k/detached", "k/plain", "k/foreign", "k/live"
   };
+  private static final TagName RELEASE = new TagName("release-41");
   private static final String KILOBYTE = "x".repeat(1_000);
 
   @TempDir private Path directory;
@@ -99,7 +105,7 @@ final class RetentionTest {
   }
 
   @Test
-  void listedVersion_isReadAtItsRevision_andNoOtherReadBelowTheSafePoint() {
+  void read_isRefusedOnlyForTheKeysThatHaveLostVersions() {
     open(RetentionPolicy.of(new Retention(1, MINUTE)));
     long kept = write("quiet", "busy");
     long later = write("busy");
@@ -110,8 +116,10 @@ final class RetentionTest {
         Snapshot after = store().snapshotEvenIfPruned(new Revision(later))) {
       assertThat(at.get(Key.of("quiet"))).extracting(Entry::revision).isEqualTo(new Revision(kept));
       StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> at.get(Key.of("busy")));
-      StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> at.get(Key.of("absent")));
-      StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> after.get(Key.of("quiet")));
+      assertThat(at.get(Key.of("absent"))).isNull();
+      assertThat(after.get(Key.of("quiet"))).isEqualTo(at.get(Key.of("quiet")));
+      assertThatThrownBy(() -> after.count(KeyRange.ALL, 9))
+          .hasMessageContaining("for the key busy;");
     }
   }
 
@@ -181,8 +189,189 @@ final class RetentionTest {
     overwrite("config/b", 31);
     pruneAfter(Duration.ofMinutes(5));
 
-    assertThat(versions("a", "config/b")).containsExactly(1, 31);
+    assertThat(versions("config/b")).containsExactly(31);
+    assertThat(versions("a").getFirst()).as("within its share").isBetween(8, 11);
     assertThat(versions("config/a").getFirst()).isBetween(8, 11);
+  }
+
+  @Test
+  void size_sparesAQuietPrefix_untilItsVersionsAreOld() {
+    var policy = new RetentionPolicy(1, null, 100_000L, null);
+    open(policy);
+    long release = write("config/a");
+    write("config/a");
+    for (int round = 0; round < 5; round++) {
+      overwrite("cart/" + round, 40);
+      overwrite("data/" + round, 40);
+      pruneAfter(Duration.ofMinutes(5));
+      open(policy);
+      assertThat(store().retention().status().historyBytes()).isLessThan(70_000);
+    }
+    assertThat(versions("cart/0", "config/a", "data/0")).containsExactly(1, 2, 1);
+    assertThat(countAt(release, CONFIG)).isOne();
+
+    pruneAfter(Duration.ofDays(7));
+
+    assertThat(versions("config/a")).containsExactly(1);
+  }
+
+  @Test
+  void size_takesSparedVersions_onceTheirPrefixFillsTheHistory() {
+    open(new RetentionPolicy(1, null, 100_000L, null));
+    long first = write("a");
+    overwrite("a", 10);
+    overwrite("b", 80);
+    pruneAfter(Duration.ofMinutes(5));
+    assertThat(versions("a")).containsExactly(11);
+
+    overwrite("a", 80);
+    pruneAfter(Duration.ofMinutes(5));
+
+    StoreFailure.expect(
+        ErrorCode.REVISION_PRUNED, () -> countAt(first, KeyRange.single(Key.of("a"))));
+  }
+
+  @Test
+  void tag_keepsOneVersionOfItsKeys_andNothingElse_untilItIsMovedOrDeleted() {
+    var policy = RetentionPolicy.of(new Retention(1, Duration.ZERO));
+    open(policy);
+    long tagged = write("config/a", "other");
+    tag(false);
+    overwrite("config/a", 3);
+    write("other");
+    open(policy);
+    pruneAfter(YEAR);
+    assertThat(versions("config/a", "other")).containsExactly(2, 1);
+    assertThat(countAt(tagged, CONFIG)).isOne();
+    assertThat(store().holds().lowestFrom(0)).as("the log that is kept").isEqualTo(Long.MAX_VALUE);
+    assertThat(store().holds().list()).isEmpty();
+
+    StoreFailure.expect(ErrorCode.PRECONDITION_FAILED, () -> tag(false));
+    assertThat(tag(true).movedFrom()).isEqualTo(new Revision(tagged));
+    assertThat(tag(false).movedFrom()).as("a repeated call").isNull();
+    write("config/a");
+    pruneAfter(MINUTE);
+    assertThat(versions("config/a")).containsExactly(2);
+    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> countAt(tagged, CONFIG));
+
+    var _ = store().tags().delete(RELEASE, CONFIG);
+    pruneAfter(MINUTE);
+    assertThat(versions("config/a")).containsExactly(1);
+    assertThat(rows("prune-held/")).isZero();
+  }
+
+  @Test
+  void readerOfATaggedRevision_keepsOtherKeysOnlyWhileItIsOpen() {
+    open(RetentionPolicy.of(new Retention(1, MINUTE)));
+    long tagged = write("config/a", "other");
+    tag(false);
+    write("config/a", "other");
+    try (Snapshot _ = store().snapshotAt(new Revision(tagged))) {
+      pruneAfter(MINUTE);
+      assertThat(versions("config/a", "other")).containsExactly(2, 2);
+    }
+    pruneAfter(MINUTE);
+    assertThat(versions("config/a", "other")).containsExactly(2, 1);
+  }
+
+  @Test
+  void erasure_takesFromATagOnlyWhatItHadKept() {
+    open(RetentionPolicy.DEFAULTS);
+    long tagged = write("config/a", "config/password");
+    tag(false);
+    write("config/a", "config/password", "config/z");
+    write("config/z");
+    KeyRange password = KeyRange.single(Key.of("config/password"));
+
+    assertThat(store().eraser().order(KeyRange.single(Key.of("config/z"))).tags()).isEmpty();
+    assertThat(store().eraser().order(password).tags()).hasSize(1);
+    var again =
+        new Tags.Request(new TagName("again"), CONFIG.start(), new Revision(tagged), null, false);
+    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().tags().set(again));
+    store().eraser().removePendingVersions();
+    open(RetentionPolicy.DEFAULTS);
+
+    assertThat(versions("config/a", "config/password", "config/z")).containsExactly(2, 1, 1);
+    assertThatThrownBy(() -> countAt(tagged, CONFIG))
+        .hasMessageContaining("for the key config/password;");
+  }
+
+  @Test
+  void tags_ofOneOwner_leaveRoomForOthers() {
+    open(new RetentionPolicy(null, null, 1L, null));
+    long revision =
+        StoreCommits.commit(
+            store(), new Write(Key.of("config/a"), Value.wrap(new byte[900 << 10], null)));
+    store().flush();
+    BiFunction<String, Integer, Tags.Result> set =
+        (owner, i) ->
+            store()
+                .tags()
+                .set(
+                    new Tags.Request(
+                        new TagName(owner + i),
+                        CONFIG.start(),
+                        new Revision(revision),
+                        new Attribution(owner, null),
+                        false));
+    for (int i = 0; i < 36; i++) {
+      var _ = set.apply("web", i);
+    }
+
+    assertThatThrownBy(() -> set.apply("web", 36))
+        .hasMessageContaining("your share is " + (32 << 20));
+    assertThat(set.apply("pay", 0).tag().isTag()).isTrue();
+  }
+
+  @Test
+  void commit_hasItsKeysWithoutTheLog_andAdmitsThoseThatAreForgotten() {
+    open(RetentionPolicy.of(new Retention(1, MINUTE)));
+    var whole = new Revision(write("config/a", "config/b"));
+    var broken = new Revision(write("config/c", "secret"));
+    write("secret");
+    KeyRanges logged = store().commitReader().keysOf(whole, KeyRanges.ALL);
+    var _ = store().eraser().order(KeyRange.single(Key.of("secret")));
+    store().eraser().removePendingVersions();
+    var _ = trimLog();
+
+    assertThat(store().commitReader().keysOf(whole, KeyRanges.ALL)).isEqualTo(logged);
+    assertThat(store().commitReader().keysOf(broken, KeyRanges.ALL).contains(Key.of("secret")))
+        .isTrue();
+    assertThat(store().commitReader().commit(broken, KeyRanges.ALL, 9).writes())
+        .containsExactly(new CommitRecord.KeyWrite(Key.of("config/c"), false));
+  }
+
+  @Test
+  void log_hidesRenewals_unlessAsked() {
+    open(RetentionPolicy.DEFAULTS);
+    List<Long> revisions = new ArrayList<>();
+    for (String value : List.of("a", "a", "b", "b", "b", "b")) {
+      revisions.add(
+          StoreCommits.commit(
+              store(),
+              new Write(
+                  Key.of("session"),
+                  Value.of(value).expiringAt(clock.millis() + 1_000 + revisions.size()))));
+    }
+    try (Snapshot now = store().snapshot()) {
+      assertThat(now.logWithoutRenewals(KeyRanges.ALL, Long.MAX_VALUE, 2).commits())
+          .map(commit -> commit.revision().value())
+          .containsExactly(revisions.get(2), revisions.get(0));
+      assertThat(now.log(KeyRanges.ALL, Long.MAX_VALUE, 9).commits()).hasSize(6);
+    }
+  }
+
+  @CanIgnoreReturnValue
+  private Tags.Result tag(boolean mayMove) {
+    return store()
+        .tags()
+        .set(new Tags.Request(RELEASE, CONFIG.start(), store().visible(), null, mayMove));
+  }
+
+  private long countAt(long revision, KeyRange range) {
+    try (Snapshot past = store().snapshotAt(new Revision(revision))) {
+      return past.count(range, 99).keys();
+    }
   }
 
   @Test
@@ -399,7 +588,7 @@ final class RetentionTest {
   }
 
   @Test
-  void history_rebuildsTrimmedCommits_unlessTheyAreTooLarge() {
+  void history_rebuildsTrimmedCommits_inBatches() {
     open(RetentionPolicy.DEFAULTS);
     long start = write("config/a");
     long both = write("config/b", "other", "config/a");
@@ -422,7 +611,16 @@ final class RetentionTest {
             new Write(Key.of("config/b"), Value.of(KILOBYTE)));
     assertThat(found.commits().get(1).writes())
         .containsExactly(new Write(Key.of("config/b"), null));
-    assertThat(store().commitReader().fromHistory(CONFIG, start, 40_000)).isNull();
+    List<Commit> paged = new ArrayList<>();
+    for (long after = start; after < base; ) {
+      CommitReader.Batch page =
+          Objects.requireNonNull(store().commitReader().fromHistory(CONFIG, after, 10_000));
+      assertThat(page.commits()).hasSizeLessThan(10);
+      paged.addAll(page.commits());
+      after = page.upTo();
+    }
+    assertThat(paged).isEqualTo(found.commits());
+    assertThat(store().commitReader().fromHistory(CONFIG, start, 100)).as("a huge commit").isNull();
     assertThat(isUnchanged(CONFIG, start)).isFalse();
     assertThat(isUnchanged(SESSIONS, start)).isTrue();
   }

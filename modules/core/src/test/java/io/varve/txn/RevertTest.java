@@ -74,7 +74,10 @@ final class RevertTest {
     fixture.put("config/a", "bad");
 
     try (Transaction transaction = fixture.begin()) {
-      var _ = transaction.revert(new RevertRequest.ToState(CONFIG, at(good), null, false), _ -> {});
+      var _ =
+          transaction.revert(
+              new RevertRequest.ToState(CONFIG, at(good), null, RevertRequest.Options.STRICT),
+              _ -> {});
       fixture.put(written, "meanwhile");
 
       assertThat(transaction.commit() instanceof CommitResult.Conflicted).isEqualTo(conflicts);
@@ -86,7 +89,10 @@ final class RevertTest {
     long good = fixture.put("config/a", "good");
     var request =
         new RevertRequest.ToState(
-            CONFIG, at(good), new Revision(fixture.put("config/a", "bad")), false);
+            CONFIG,
+            at(good),
+            new Revision(fixture.put("config/a", "bad")),
+            RevertRequest.Options.STRICT);
     Function<WriteView, Long> overtaken =
         view -> {
           var _ = view.revert(request, _ -> {});
@@ -110,7 +116,7 @@ final class RevertTest {
     Revision seen = fixture.store.visible();
     write(List.of("config/renewed"), Value.of("then").expiringAt(later));
     clock.advance(Duration.ofSeconds(5));
-    var request = new RevertRequest.ToState(CONFIG, at(good), null, false);
+    var request = new RevertRequest.ToState(CONFIG, at(good), null, RevertRequest.Options.STRICT);
 
     RevertSummary summary =
         fixture
@@ -127,7 +133,11 @@ final class RevertTest {
           .hasSize(2);
     }
     var guarded =
-        new RevertRequest.ToState(KeyRange.single(Key.of("config/renewed")), at(good), seen, true);
+        new RevertRequest.ToState(
+            KeyRange.single(Key.of("config/renewed")),
+            at(good),
+            seen,
+            new RevertRequest.Options(true, false, false));
     assertThat(
             fixture
                 .manager
@@ -147,7 +157,8 @@ final class RevertTest {
       clock.advance(Duration.ofSeconds(2));
     }
     ReadPoint pruned = new ReadPoint.AtTime(times.get(3));
-    RevertRequest request = new RevertRequest.ToState(CONFIG, pruned, null, false);
+    RevertRequest request =
+        new RevertRequest.ToState(CONFIG, pruned, null, RevertRequest.Options.STRICT);
 
     try (Snapshot _ = fixture.store.snapshotEvenIfPruned(times.get(1)).requireAnyExact()) {
       var _ = fixture.store.flush();
@@ -188,7 +199,9 @@ final class RevertTest {
   private RevertSummary revertTo(Instant time) {
     try (Transaction transaction = fixture.begin()) {
       return transaction.revert(
-          new RevertRequest.ToState(CONFIG, new ReadPoint.AtTime(time), null, false), _ -> {});
+          new RevertRequest.ToState(
+              CONFIG, new ReadPoint.AtTime(time), null, RevertRequest.Options.STRICT),
+          _ -> {});
     }
   }
 
@@ -197,7 +210,8 @@ final class RevertTest {
     Key mirrored = Key.of("config/mirrored/");
     fixture.manager.mirrors().attach(new MirroredRange("m", mirrored, mirrored), false);
     fixture.put("config/a", "v");
-    RevertRequest request = new RevertRequest.ToState(CONFIG, at(0), null, false);
+    RevertRequest request =
+        new RevertRequest.ToState(CONFIG, at(0), null, RevertRequest.Options.STRICT);
 
     StoreFailure.expect(
         ErrorCode.RANGE_IS_MIRRORED,

@@ -182,7 +182,8 @@ final class ChainTest {
     write(view -> view.put(Key.of("other"), Value.of("2")));
     test.prune();
     StoreFailure.expect(
-        ErrorCode.REVISION_PRUNED, () -> test.store().snapshotAt(new Revision(idle.revision())));
+        ErrorCode.REVISION_PRUNED,
+        () -> test.store().digest(new Revision(idle.revision()), () -> {}));
 
     test.send(payment(1));
 

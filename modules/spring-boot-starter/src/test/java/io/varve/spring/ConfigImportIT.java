@@ -3,6 +3,8 @@ package io.varve.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.client.Scan;
+import io.varve.client.VarveClient;
 import io.varve.client.VarveValue;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,5 +79,21 @@ final class ConfigImportIT {
   void missingUrl_isNamed() {
     assertThatThrownBy(() -> load("spring.config.import=varve:config/app/"))
         .hasMessageContaining("without varve.client.url");
+  }
+
+  @Test
+  void tag_givesItsState_andMustCoverTheKeysOfAProfile() {
+    VarveClient varve = server.client();
+    varve.put("config/tagged/size", "41");
+    varve.put("config/tagged,dev/size", "1");
+    var _ = varve.tags(Scan.prefix("config/tagged/")).create("release-41");
+    varve.put("config/tagged/size", "42");
+    String url = "varve.client.url=" + server.uri();
+    String tagged = "spring.config.import=varve:config/tagged/?tag=release-41";
+
+    assertThat(load(url, tagged, "spring.profiles.active=empty").getProperty("size"))
+        .isEqualTo("41");
+    assertThatThrownBy(() -> load(url, tagged, "spring.profiles.active=dev"))
+        .hasMessageContaining("no tag release-41 for the prefix config/tagged,dev/");
   }
 }

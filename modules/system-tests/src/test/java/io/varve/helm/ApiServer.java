@@ -45,6 +45,8 @@ final class ApiServer implements AutoCloseable {
   /** Where {@code .ci/run} installs the programs. */
   private static final String INSTALLED = "target/api-server/bin";
 
+  private static final String HEAP_OF_512_MIB = "-Xmx204m";
+
   private static final Map<String, String> GROUPS =
       Map.of(
           "StatefulSet", "apis/apps",
@@ -86,7 +88,7 @@ final class ApiServer implements AutoCloseable {
     String port = "--varve.etcd.port=" + ports.get(1);
     varve =
         ServerProcess.start(
-            dir, "store", List.of("-Xmx512m"), "--spring.profiles.active=etcd", port);
+            dir, "store", List.of(HEAP_OF_512_MIB), "--spring.profiles.active=etcd", port);
     startOn(etcdUrl());
   }
 
@@ -115,26 +117,26 @@ final class ApiServer implements AutoCloseable {
     assertThat(server.isAlive()).as(Files.readString(dir.resolve("kube-apiserver.log"))).isTrue();
   }
 
-  /** Starts the controllers. Pods stay pending, since there is no scheduler. */
-  void startControllers() throws IOException {
-    var _ =
-        launch(
-            "kube-controller-manager",
-            "--kubeconfig=kubeconfig",
-            "--secure-port=0",
-            "--leader-elect=false",
-            "--controllers=deployment,replicaset,namespace,garbagecollector",
-            "--flex-volume-plugin-dir=volumes");
-  }
-
   int varvePort() throws IOException {
     return Objects.requireNonNull(varve).port();
   }
 
-  /** Returns the commands that give a shell a {@code kubectl} for this server alone. */
+  /** Defines kubectl for a shell, and starts the default controllers for as long as it runs. */
   String shellPrologue() {
-    return "kubectl() { '%s' --kubeconfig='%s' --cache-dir='%s' \"$@\"; }"
-        .formatted(find("kubectl").orElseThrow(), dir.resolve("kubeconfig"), dir.resolve("cache"));
+    return
+"""
+kubectl() { '%1$s' --kubeconfig='%3$s/kubeconfig' --cache-dir='%3$s/cache' "$@"; }
+start_controllers() {
+  timeout 600 '%2$s' --kubeconfig='%3$s/kubeconfig' --secure-port=0 --leader-elect=false \
+    --flex-volume-plugin-dir='%3$s/volumes' </dev/null >>'%3$s/controllers.log' 2>&1 &
+  controllers=$!
+}
+stop_controllers() { kill $controllers; wait $controllers 2>/dev/null; }
+trap stop_controllers EXIT
+start_controllers
+"""
+        .formatted(
+            find("kubectl").orElseThrow(), find("kube-controller-manager").orElseThrow(), dir);
   }
 
   /** Runs a program of Kubernetes to its end, and returns what it has printed. */

@@ -1,10 +1,12 @@
 package io.varve.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.varve.web.ShellDocument;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +39,6 @@ final class KubernetesUndoIT {
   static void start() throws Exception {
     server = new ApiServer(dir);
     server.startOnVarve();
-    server.startControllers();
   }
 
   @AfterAll
@@ -146,5 +147,29 @@ final class KubernetesUndoIT {
     assertThat(printed)
         .contains("validating the external etcd version")
         .doesNotContain("ExternalEtcd");
+  }
+
+  /**
+   * kube-apiserver fills its cache in pages of 10,000 objects, which exceed Varve's largest
+   * response.
+   */
+  @Test
+  void apiServer_restartsAndListsLargeSecrets() throws Exception {
+    String path = ApiServer.path("default", "Secret");
+    for (int i = 0; i < 60; i++) {
+      String secret =
+          "{metadata: {name: large-%s}, stringData: {text: %s}}".formatted(i, "x".repeat(900_000));
+      assertThat(server.send("POST", path, secret).status()).isEqualTo(201);
+    }
+
+    server.stop();
+    server.startOn(server.etcdUrl());
+
+    await()
+        .atMost(ApiServer.PATIENCE)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> list(path + "?resourceVersion=0").path("items").size() == 60);
+    assertThat(list(path + "?limit=500").path("items").size()).isEqualTo(60);
+    assertThat(server.send("DELETE", path, "").status()).isEqualTo(200);
   }
 }

@@ -62,6 +62,8 @@ final class Browser implements AutoCloseable {
     }
     assumeThat(isThere).as("Chromium or chromedriver is not on the path").isTrue();
     ChromeOptions options = new ChromeOptions();
+    options.setAcceptInsecureCerts(true); // a test creates its own authority
+
     options.setBinary(program.orElseThrow().toFile());
     options.addArguments(
         "--headless=new",

@@ -267,6 +267,34 @@ final class ConsoleIT {
   }
 
   @Test
+  void tag_isSetAndRevertedTo_withoutAnErasedKey() {
+    api.put("/v1/kv/tagged/size", "41");
+    api.put("/v1/kv/tagged/password", "leaked");
+    open("#keys?prefix=tagged/&travel=1");
+    browser.click("Tag this state …");
+    browser.write("Name", "v41");
+    browser.answer("Tag");
+    browser.awaitText("Tagged as v41");
+    api.put("/v1/kv/tagged/size", "42");
+    api.put("/v1/kv/tagged/password", "rotated");
+    api.post("/v1/admin/erase", "{\"key\":\"tagged/password\"}");
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .until(() -> api.get("/v1/kv/tagged/password?revision=v41").status() == 410);
+
+    open("#keys?prefix=tagged/&travel=1&revision=v41&compare=1");
+    browser.awaitText("Delete tag");
+    browser.awaitText("Some keys are not shown");
+    browser.assertAccessible("a tag");
+    browser.click("Revert …");
+    browser.awaitText("Not reverted, because their history is gone: tagged/password.");
+    browser.answer("Revert");
+
+    awaitValue("tagged/size", "41");
+    assertThat(api.get("/v1/kv/tagged/password").body()).isEqualTo("rotated");
+  }
+
+  @Test
   void objectOfKubernetes_isShownByKindAndName_andRevertedByTheServer() {
     String stored = "k8s\0\n\5\22\3Pod\22\26\n\13\n\3web\32\4shop\22\7\22\5web:";
     api.put("/v1/kv/pod", stored + "1", "Content-Type", "application/x-etcd;v=1");

@@ -27,7 +27,6 @@ import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.request.ApiRequest;
-import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,11 +63,9 @@ final class CommitChangesController {
   @Operation(
       summary = "Read the changes of a commit",
       description =
-          "Returns the keys that the commit changed and that the caller may read,"
-              + " in the order of keys, with their values before and after the commit. If"
-              + " the commit log no longer contains the commit, the server scans the keys"
-              + " instead, and leaves out the keys whose history at that revision is"
-              + " pruned or erased.")
+          "Returns the keys that the commit changed and that the caller may read, in the order of"
+              + " keys, with their values before and after the commit. It needs only the retained"
+              + " versions, and not the commit log.")
   @Parameter(
       name = "revision",
       in = ParameterIn.PATH,
@@ -77,6 +74,7 @@ final class CommitChangesController {
       schema = @Schema(type = "integer", format = "int64", minimum = "0"),
       example = "913")
   @ApiParams.Range
+  @ApiParams.SkipMissing
   @Parameter(
       name = "limit",
       description =
@@ -95,7 +93,6 @@ final class CommitChangesController {
       produces = MediaType.APPLICATION_JSON_VALUE)
   ChangesResponse getCommitChanges(
       ApiRequest request,
-      HttpServletRequest http,
       HttpServletResponse response,
       @Parameter(hidden = true) @PathVariable String revision) {
     Revision commit = QueryParameters.revision("revision", revision);
@@ -104,9 +101,9 @@ final class CommitChangesController {
     request.caller().requireSome(Action.READ);
     KeyRanges readable = KeyRanges.of(request.caller().principal().of(Action.READ).within(range));
     ByteBudget.Share share = request.budget();
-    boolean isFirstPage = http.getParameter("start") == null;
+    boolean skipsMissing = request.query().flag(DiffRequest.SKIP_MISSING);
     DiffPage page =
-        bulkheads.scan(() -> pools.work(() -> read(commit, readable, isFirstPage, limit, share)));
+        bulkheads.scan(() -> pools.work(() -> read(commit, readable, skipsMissing, limit, share)));
     headers.set(response, commit);
     KeyRange rest = page.rest();
     return new ChangesResponse(
@@ -114,19 +111,19 @@ final class CommitChangesController {
   }
 
   private DiffPage read(
-      Revision commit, KeyRanges readable, boolean isFirstPage, int limit, ByteBudget.Share share) {
+      Revision commit,
+      KeyRanges readable,
+      boolean skipsMissing,
+      int limit,
+      ByteBudget.Share share) {
     KeyRanges keys = transactions.commitReader().keysOf(commit, readable);
     return transactions.diffOfCommit(
         commit,
         diff -> {
-          // Without the commit's record, one erased key or short rule must not hide every commit.
-          KeyRanges retained = keys.intersection(diff.exactKeys());
-          boolean skipsPruned = keys.equals(readable) && !retained.isEmpty();
-          DiffPage page = compare(diff, skipsPruned ? retained : keys, limit, share);
-          if (isFirstPage && page.differences().isEmpty() && page.rest() == null) {
-            keys.ranges().forEach(diff::requireExact); // all that it changed may be pruned
+          if (!skipsMissing) {
+            diff.requireExact(keys);
           }
-          return page;
+          return compare(diff, keys.intersection(diff.exactKeys()), limit, share);
         });
   }
 

@@ -77,14 +77,16 @@ final class DiffController {
               + " application/x-ndjson`, the response is one stream, which ends in the"
               + " same way as the stream of `GET /v1/entries`.")
   @ApiParams.Range
+  @ApiParams.SkipMissing
   @Parameter(
       name = DiffRequest.FROM,
       description =
-          "The earlier state: a revision, or a time (RFC 3339). Required without `pageToken`.",
+          "The earlier state: a revision, a tag, or a time (RFC 3339). Required without"
+              + " `pageToken`.",
       example = "2026-01-01T00:00:00Z")
   @Parameter(
       name = DiffRequest.TO,
-      description = "The later state: a revision, or a time. By default, the newest state.",
+      description = "The later state: a revision, a tag, or a time. By default, the newest state.",
       example = "2026-01-02T00:00:00Z")
   @Parameter(
       name = DiffRequest.VALUES,
@@ -106,6 +108,7 @@ final class DiffController {
               + " may be changed.")
   @ApiErrors({
     ErrorCode.INVALID_PAGE_TOKEN,
+    ErrorCode.TAG_NOT_FOUND,
     ErrorCode.REVISION_IN_FUTURE,
     ErrorCode.REVISION_PRUNED,
     ErrorCode.REVISION_LOST
@@ -139,7 +142,7 @@ final class DiffController {
 
   private DiffResponse page(ApiRequest request, DiffRequest asked, SnapshotDiff diff, int limit) {
     request.budget().add(limits.pageBytes());
-    DiffPage page = diff.page(asked.remaining(), limit, limits.pageBytes());
+    DiffPage page = asked.page(diff, asked.remaining(), limit, limits.pageBytes());
     request.budget().resize(page.heapBytes());
     String next = null;
     if (page.rest() != null) {
@@ -172,7 +175,7 @@ final class DiffController {
         diff -> {
           EntryStreamWriter.Source differences =
               (rest, count) -> {
-                DiffPage page = diff.page(rest, count, EntryStreamWriter.STEP_BYTES);
+                DiffPage page = asked.page(diff, rest, count, EntryStreamWriter.STEP_BYTES);
                 return new EntryStreamWriter.Items(
                     DifferenceJson.of(page, asked.withValues()), page.heapBytes(), page.rest());
               };
@@ -199,8 +202,8 @@ final class DiffController {
                 transactions.storeId());
     request.caller().require(Action.READ, asked.whole());
     if (token != null) {
-      requireSameState(query.revisionOrTime(DiffRequest.FROM), asked.from());
-      requireSameState(query.revisionOrTime(DiffRequest.TO), asked.to());
+      requireSameState(query.state(DiffRequest.FROM), asked.from());
+      requireSameState(query.state(DiffRequest.TO), asked.to());
     }
     return asked;
   }
@@ -210,7 +213,8 @@ final class DiffController {
         repeated instanceof ReadPoint.AtTime time
             ? new ReadPoint.AtRevision(transactions.read(time, ReadView::readRevision))
             : repeated;
-    if (named != null && !named.equals(ofToken)) {
+    // A tag may have moved since the first page.
+    if (named != null && !(named instanceof ReadPoint.AtTag) && !named.equals(ofToken)) {
       throw ScanRequest.tokenMismatch();
     }
   }

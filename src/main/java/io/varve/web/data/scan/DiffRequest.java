@@ -4,6 +4,8 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
+import io.varve.model.history.DiffPage;
+import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.txn.ReadPoint;
 import io.varve.web.http.QueryParameters;
 
@@ -21,22 +23,30 @@ record DiffRequest(
     KeyRange whole,
     KeyRange remaining,
     boolean withValues,
-    int limit) {
+    int limit,
+    boolean skipsMissing) {
   static final String FROM = "from";
   static final String TO = "to";
   static final String VALUES = "values";
+  static final String SKIP_MISSING = "skipMissing";
 
   /** Reads the request for the first page. */
   static DiffRequest first(QueryParameters query) {
-    ReadPoint from = query.revisionOrTime(FROM);
-    ReadPoint to = query.revisionOrTime(TO);
+    ReadPoint from = query.state(FROM);
+    ReadPoint to = query.state(TO);
     if (from == null) {
       throw StoreErrors.malformed(FROM, "This parameter is required: a revision or a time.");
     }
     query.requireTimesInOrder(FROM, TO);
     KeyRange range = query.range();
     return new DiffRequest(
-        from, to == null ? ReadPoint.STORED : to, range, range, query.flag(VALUES), 0);
+        from,
+        to == null ? ReadPoint.STORED : to,
+        range,
+        range,
+        query.flag(VALUES),
+        0,
+        query.flag(SKIP_MISSING));
   }
 
   /**
@@ -57,6 +67,13 @@ record DiffRequest(
         token.whole(),
         token.remaining(),
         query.has(VALUES) ? query.flag(VALUES) : !token.keysOnly(),
-        token.limit());
+        token.limit(),
+        query.flag(SKIP_MISSING));
+  }
+
+  DiffPage page(SnapshotDiff diff, KeyRange rest, int maxKeys, long maxBytes) {
+    return skipsMissing
+        ? diff.retainedPage(rest, maxKeys, maxBytes)
+        : diff.page(rest, maxKeys, maxBytes);
   }
 }

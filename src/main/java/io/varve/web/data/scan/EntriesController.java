@@ -78,9 +78,8 @@ final class EntriesController {
   @Parameter(
       name = EntryPageReader.CHANGED_SINCE,
       description =
-          "Returns only keys that were put or deleted after this revision, deleted keys included."
-              + " Not available for `application/x-ndjson`.",
-      schema = @Schema(type = "integer", format = "int64", minimum = "0"),
+          "Returns only keys that were put or deleted after this revision or tag, deleted keys"
+              + " included. Not available for `application/x-ndjson`.",
       example = "905")
   @ApiResponse(
       responseCode = "200",
@@ -175,7 +174,7 @@ final class EntriesController {
   CountResponse countKeys(ApiRequest request, HttpServletResponse response) {
     QueryParameters query = request.query();
     KeyRange range = query.range();
-    ReadPoint point = query.readPoint();
+    ReadPoint point = query.readPoint(range);
 
     request.caller().require(Action.READ, range);
     Function<ReadView, CountResponse> read =

@@ -10,6 +10,7 @@ import io.varve.model.ScanPage;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.history.ChangePage;
+import io.varve.model.history.TagName;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.ReadPoint;
@@ -49,7 +50,7 @@ public final class EntryPageReader {
     Caller caller = request.caller();
     ScanRequest scan = ScanRequest.of(query, tokens, transactions.storeId(), scope, caller);
     caller.require(Action.READ, scan.whole());
-    if (query.has("pageToken") && query.readPoint() instanceof ReadPoint.AtTime time) {
+    if (query.has("pageToken") && query.readPoint(scan.whole()) instanceof ReadPoint.AtTime time) {
       requireState(time, scan);
     }
     return scan;
@@ -88,8 +89,12 @@ public final class EntryPageReader {
 
   /** Returns the {@code changedSince} of a request or else of its page token, or null. */
   @Nullable Revision changedSince(ApiRequest request, QueryParameters query) {
-    if (query.has(CHANGED_SINCE)) {
+    TagName tag = query.tag(CHANGED_SINCE);
+    if (tag == null && query.has(CHANGED_SINCE)) {
       return query.revision(CHANGED_SINCE);
+    } else if (tag != null && !query.has("pageToken")) {
+      request.caller().require(Action.READ, query.range());
+      return transactions.tags().find(tag, query.range()).revision();
     }
     PageToken token = token(request, query);
     return token == null ? null : token.changedSince();

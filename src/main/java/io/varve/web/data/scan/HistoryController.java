@@ -13,13 +13,11 @@ import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
 import io.varve.model.Value;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.CommitRecord;
 import io.varve.model.history.CommitRecord.KeyWrite;
 import io.varve.model.history.HistoryEntry;
-import io.varve.mvcc.read.CommitReader;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.web.auth.Requires;
@@ -193,11 +191,9 @@ final class HistoryController {
   @Operation(
       summary = "Read the operations of a commit",
       description =
-          "Returns the keys that the commit wrote, without their values. If the"
-              + " commit log no longer contains the commit, only the time, author and"
-              + " message of the commit are available. In that case, the caller must be"
-              + " allowed to read all keys, or must name a `key` that the commit wrote;"
-              + " otherwise the response is 410.")
+          "Returns the keys that the commit wrote, without their values. If the commit log no"
+              + " longer contains the commit, these are the keys whose versions are retained, and"
+              + " the commit has no `label` and no `transactionId`.")
   @Parameter(
       name = "revision",
       in = ParameterIn.PATH,
@@ -205,15 +201,7 @@ final class HistoryController {
       description = "The revision of the commit.",
       schema = @Schema(type = "integer", format = "int64", minimum = "0"),
       example = "913")
-  @Parameter(
-      name = "key",
-      description =
-          "A key that this commit wrote and that the caller may read. The version"
-              + " that the commit wrote must still be retained.",
-      example = "users/42")
-  @ApiParams.KeyEncoding
   @ApiErrors({
-    ErrorCode.KEY_TOO_LARGE,
     ErrorCode.NOT_FOUND,
     ErrorCode.REVISION_IN_FUTURE,
     ErrorCode.REVISION_PRUNED,
@@ -228,16 +216,13 @@ final class HistoryController {
     Revision requested = QueryParameters.revision("revision", revision);
     Caller caller = request.caller();
     caller.requireSome(Action.READ);
-    Key key = request.query().key("key");
-    if (key != null) {
-      caller.require(Action.READ, key);
-      transactions.limits().check(key);
-    }
+
     KeyRanges readable = caller.principal().of(Action.READ);
     ByteBudget.Share share = request.budget();
     Supplier<CommitRecord> read =
         () -> {
-          CommitRecord found = commit(requested, readable, key);
+          CommitRecord found =
+              transactions.commitReader().commit(requested, readable, limits.pageEntries());
           share.add(found.deletedRanges().stream().mapToLong(KeyRange::heapBytes).sum());
           share.add(
               found.writes().stream().mapToLong(one -> Entry.heapBytes(one.key(), null)).sum());
@@ -246,20 +231,6 @@ final class HistoryController {
     CommitRecord commit = bulkheads.read(() -> pools.work(read::get));
     headers.set(response, requested);
     return RevisionResponse.of(commit);
-  }
-
-  private CommitRecord commit(Revision revision, KeyRanges readable, @Nullable Key key) {
-    CommitReader commits = transactions.commitReader();
-    try {
-      return commits.commit(revision, readable, limits.pageEntries());
-    } catch (StoreException e) {
-      CommitRecord left =
-          e.code() == ErrorCode.REVISION_PRUNED ? commits.trimmed(revision, readable, key) : null;
-      if (left == null) {
-        throw e;
-      }
-      return left;
-    }
   }
 
   @Schema(description = "The operations of a commit.")
@@ -286,8 +257,9 @@ final class HistoryController {
       @Schema(
               description =
                   "The operations: one for each key that was written and each range that was"
-                      + " deleted. Omitted if the commit log no longer has the commit.")
-          @Nullable List<WriteJson> operations,
+                      + " deleted. Without the commit log, a deleted range is a delete of each"
+                      + " key.")
+          List<WriteJson> operations,
       @Schema(
               description =
                   "True if the commit has more operations than a response may contain; otherwise"
@@ -308,13 +280,13 @@ final class HistoryController {
           commit.label(),
           Attribution.authorOf(commit.attribution()),
           Attribution.messageOf(commit.attribution()),
-          commit.isTrimmed() ? null : operations,
+          operations,
           commit.more() ? true : null);
     }
 
     @Override
     public int itemCount() {
-      return operations == null ? 0 : operations.size();
+      return operations.size();
     }
   }
 

@@ -78,6 +78,11 @@ final class LogController {
               maximum = "" + MAX_COMMITS,
               defaultValue = "" + DEFAULT_COMMITS),
       example = "50")
+  @Parameter(
+      name = "renewals",
+      description = "Also lists the commits that only extended expiries.",
+      schema = @Schema(type = "boolean", defaultValue = "false"),
+      example = "false")
   @ApiResponse(responseCode = "200", description = "A page of commits.")
   @GetMapping(path = "/v1/log", produces = MediaType.APPLICATION_JSON_VALUE)
   LogResponse getLog(ApiRequest request, HttpServletResponse response) {
@@ -85,18 +90,23 @@ final class LogController {
     KeyRange range = query.range();
     long before = query.number("before", Long.MAX_VALUE);
     int limit = query.count("limit", DEFAULT_COMMITS, MAX_COMMITS);
+    boolean withRenewals = query.flag("renewals");
     request.caller().requireSome(Action.READ, range);
     KeyRanges readable = request.caller().principal().of(Action.READ);
     KeyRanges keys = KeyRanges.of(readable.within(range));
     Found found =
-        bulkheads.scan(() -> pools.work(() -> transactions.log(keys, before, limit, Found::new)));
+        bulkheads.scan(
+            () ->
+                pools.work(() -> transactions.log(keys, before, limit, withRenewals, Found::new)));
     request.budget().add(found.page.heapBytes());
     headers.set(response, found.newest);
     Revision next = found.page.next();
+    long prunedTo = found.page.prunedTo().value();
     boolean readsAll = readable.cover(KeyRange.ALL);
     return new LogResponse(
         found.page.commits().stream().map(commit -> CommitJson.of(commit, readsAll)).toList(),
-        next == null ? null : next.value());
+        next == null ? null : next.value(),
+        prunedTo == 0 ? null : prunedTo);
   }
 
   private record Found(Revision newest, LogPage page) {}
@@ -107,7 +117,13 @@ final class LogController {
       @Schema(
               description = "The `before` of the next page; omitted on the last page.",
               example = "905")
-          @Nullable Long next)
+          @Nullable Long next,
+      @Schema(
+              description =
+                  "Up to this revision the list has gaps: commits may be missing or lack keys,"
+                      + " because versions were pruned or erased. Omitted if the list is complete.",
+              example = "120")
+          @Nullable Long prunedToRevision)
       implements OffloadableResponse {
 
     @Override

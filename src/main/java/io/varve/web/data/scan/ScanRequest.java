@@ -33,7 +33,7 @@ public record ScanRequest(
     }
     KeyRange range = query.range();
     return new ScanRequest(
-        query.readPoint(), range, range, query.flag("reverse"), query.flag("keysOnly"));
+        query.readPoint(range), range, range, query.flag("reverse"), query.flag("keysOnly"));
   }
 
   /** The error for a page token that is sent with the parameters of another scan. */

@@ -14,6 +14,7 @@ import io.varve.mvcc.read.Timeline;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.ReadPoint;
+import io.varve.txn.ReadView;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
@@ -97,14 +98,14 @@ final class TimelineController {
               maximum = "" + MAX_BUCKETS,
               defaultValue = "" + DEFAULT_BUCKETS),
       example = "24")
-  @ApiErrors({ErrorCode.REVISION_IN_FUTURE, ErrorCode.REVISION_LOST})
+  @ApiErrors({ErrorCode.REVISION_IN_FUTURE, ErrorCode.TAG_NOT_FOUND, ErrorCode.REVISION_LOST})
   @ApiResponse(responseCode = "200", description = "The commits in each bucket.")
   @GetMapping(path = "/v1/timeline", produces = MediaType.APPLICATION_JSON_VALUE)
   TimelineResponse getTimeline(ApiRequest request, HttpServletResponse response) {
     QueryParameters query = request.query();
     KeyRange range = query.range();
-    ReadPoint from = query.revisionOrTime("from");
-    ReadPoint to = query.revisionOrTime("to");
+    ReadPoint from = query.state("from");
+    ReadPoint to = query.state("to");
     query.requireTimesInOrder("from", "to");
     int buckets = query.count("buckets", DEFAULT_BUCKETS, MAX_BUCKETS);
     request.caller().require(Action.READ, range);
@@ -137,12 +138,17 @@ final class TimelineController {
   }
 
   /** Returns the moment of {@code point}, whether its state can still be read or not. */
-  private static Moment resolve(ReadPoint point, Timeline timeline, Moment now) {
+  private Moment resolve(ReadPoint point, Timeline timeline, Moment now) {
     return switch (point) {
       case ReadPoint.AtRevision at -> new Moment(at.revision(), timeline.timeOf(at.revision()));
       case ReadPoint.AtTime(Instant time) when time.isAfter(now.time().plus(MAX_CLOCK_SKEW)) ->
           throw StoreErrors.timeInFuture(time, now.time(), now.revision());
       case ReadPoint.AtTime(Instant time) -> new Moment(timeline.revisionAt(time), time);
+      case ReadPoint.AtTag tag ->
+          resolve(
+              new ReadPoint.AtRevision(transactions.read(tag, ReadView::readRevision)),
+              timeline,
+              now);
       case ReadPoint.Latest _, ReadPoint.Stored _ -> now;
     };
   }

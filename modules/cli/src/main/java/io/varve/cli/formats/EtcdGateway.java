@@ -129,10 +129,14 @@ public final class EtcdGateway implements EtcdSource, AutoCloseable {
               ExitCode.CONFLICT,
               "etcd has compacted revision %s during the import. Stop its writers."
                   .formatted(revision));
-        } else if (isSmall || e.exitCode() != ExitCode.UNAVAILABLE) {
+        }
+        // The gateway of etcd 3.4.16 returns at most 4 MiB, and refuses more with this status.
+        boolean mayBeTooLarge =
+            !isSmall || (limit > 1 && String.valueOf(e.getMessage()).contains("got 429"));
+        if (!mayBeTooLarge || e.exitCode() != ExitCode.UNAVAILABLE) {
           throw e;
         }
-        limit = FIRST_PAGE_KEYS;
+        limit = isSmall ? limit / 2 : FIRST_PAGE_KEYS;
         return range();
       }
     }

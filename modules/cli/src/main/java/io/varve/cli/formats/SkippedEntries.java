@@ -25,10 +25,14 @@ public final class SkippedEntries {
   }
 
   void changed(String how, byte[] key) {
+    changed(how, key, 1);
+  }
+
+  void changed(String how, byte[] firstKey, long entries) {
     findings.merge(
         how,
-        new Finding(1, KeyEscaping.writeLine(key)),
-        (before, _) -> new Finding(before.entries + 1, before.first));
+        new Finding(entries, KeyEscaping.writeLine(firstKey)),
+        (before, _) -> new Finding(before.entries + entries, before.first));
   }
 
   /** Returns the operation that writes this entry, or null if the server would refuse it. */

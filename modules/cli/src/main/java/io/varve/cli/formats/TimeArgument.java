@@ -69,6 +69,9 @@ public final class TimeArgument {
 
   /** Parses a number as a revision, and anything else as a time. */
   public static StorePoint parsePoint(String text, Clock clock) {
+    if (StorePoint.AtTag.isValid(text) && duration(text) == null) {
+      return StorePoint.ofTag(text);
+    }
     return text.matches("\\d{1,18}")
         ? StorePoint.of(Long.parseLong(text))
         : StorePoint.of(parse(text, clock));

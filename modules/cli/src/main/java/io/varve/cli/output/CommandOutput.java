@@ -4,6 +4,7 @@ import io.varve.client.CommitInfo;
 import io.varve.client.KeyDifference;
 import io.varve.client.LogEntry;
 import io.varve.client.RevertResult;
+import io.varve.client.Scan;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveValue;
@@ -166,7 +167,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
   }
 
   /** Creates the output for a commit in the log of a range. */
-  public static CommandOutput logged(LogEntry commit) {
+  public static CommandOutput logged(LogEntry commit, boolean isAmongGaps) {
     ObjectNode json =
         object().put(REVISION, commit.revision()).put("time", commit.time().toString());
     ArrayNode written = attributed(json, commit.author(), commit.message()).putArray("keys");
@@ -181,8 +182,10 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
       json.put("more", true);
       what = keys.size() + "+ keys";
     }
-    return new CommandOutput(
-        json, row(commit.revision(), commit.time(), what, commit.author(), commit.message()));
+    String text = row(commit.revision(), commit.time(), what, commit.author(), commit.message());
+    return isAmongGaps
+        ? new CommandOutput(json.put("amongGaps", true), text, () -> text.replaceFirst("\t", "*\t"))
+        : new CommandOutput(json, text);
   }
 
   /**
@@ -289,13 +292,13 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
    * the revision is known.
    */
   public static CommandOutput shown(
-      long revision, @Nullable CommitInfo commit, List<CommandOutput> differences) {
-    ObjectNode json = object().put(REVISION, revision);
-    if (commit != null) {
-      var _ =
-          attributed(json.put("time", commit.time().toString()), commit.author(), commit.message());
-    }
-    String head = of(json).text();
+      CommitInfo commit, List<CommandOutput> differences, boolean isComplete) {
+    ObjectNode json =
+        attributed(
+            object().put(REVISION, commit.revision()).put("time", commit.time().toString()),
+            commit.author(),
+            commit.message());
+    String head = of(isComplete ? json : json.put("incomplete", true)).text();
     json.putArray("differences").addAll(differences.stream().map(CommandOutput::json).toList());
     return new CommandOutput(
         json,
@@ -322,7 +325,26 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     if (result.leftAlone() > 0) {
       json.put("leftAlone", result.leftAlone());
     }
-    return of(result.tooLarge() ? json.put("tooLarge", true) : json);
+    if (result.leftOut().partial()) {
+      json.put("partial", true);
+    }
+    if (result.leftOut().skippedRanges() > 0) {
+      json.put("skippedRanges", result.leftOut().skippedRanges());
+    }
+    StringBuilder text =
+        new StringBuilder(of(result.tooLarge() ? json.put("tooLarge", true) : json).text());
+    for (Scan range : result.leftOut().skipped()) {
+      ObjectNode bounds = json.withArray("skipped").addObject();
+      setKey(bounds, "start", range.start());
+      setKey(bounds, "end", range.end());
+      VarveKey start = range.start();
+      text.append("\nskipped: ")
+          .append(
+              start != null && range.equals(Scan.key(start))
+                  ? KeyEscaping.writeLine(start.bytes())
+                  : bounds);
+    }
+    return new CommandOutput(json, text.toString());
   }
 
   public static CommandOutput commit(WatchEvent.Commit commit) {

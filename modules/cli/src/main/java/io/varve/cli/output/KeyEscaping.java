@@ -81,7 +81,7 @@ public final class KeyEscaping {
   }
 
   /** Converts bytes to the JSON of the HTTP API: a string, or an object with base64. */
-  static JsonNode toJson(byte[] bytes) {
+  public static JsonNode toJson(byte[] bytes) {
     String text = isMostlyEscapes(bytes) ? null : decode(bytes);
     return text != null
         ? JsonNodeFactory.instance.stringNode(text)

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,12 +25,24 @@ record KubernetesObject(String title, List<String> texts) {
   private static final byte[] MAGIC = {'k', '8', 's', 0};
   private static final Pattern TEXT =
       Pattern.compile("[^\\p{Cc}\\uFFFD][^\\p{Cc}\\uFFFD]*+(?:[\\t\\r\\n][^\\p{Cc}\\uFFFD]*+)*+");
+  private static final Pattern ENCRYPTED = Pattern.compile("k8s:enc:(\\w+:v\\d+:[ -9;-~]+):");
+  private static final int MAX_ENCRYPTION_BYTES = 256;
   private static final int MAX_DEPTH = 16;
   private static final int SHOWN_TEXTS = 8;
   private static final int SHOWN_CHARACTERS = 60;
 
   /** Parses a value. Returns null if the value is not a Kubernetes object in Protocol Buffers. */
   static @Nullable KubernetesObject of(byte[] value) {
+    Matcher encrypted =
+        ENCRYPTED.matcher(
+            new String(
+                value,
+                0,
+                Math.min(value.length, MAX_ENCRYPTION_BYTES),
+                StandardCharsets.ISO_8859_1));
+    if (encrypted.lookingAt()) {
+      return new KubernetesObject("Encrypted with " + encrypted.group(1), List.of());
+    }
     if (value.length < MAGIC.length
         || !Arrays.equals(value, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
       return null;

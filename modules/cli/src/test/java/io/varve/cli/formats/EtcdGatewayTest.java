@@ -81,4 +81,27 @@ final class EtcdGatewayTest {
     assertThat(asked.getFirst()).contains("\"key\":\"AA==\"", "\"revision\":0");
     assertThat(asked.getLast()).contains("\"key\":\"YgA=\"", "\"revision\":7");
   }
+
+  @Test
+  void page_thatTheGatewayFindsTooLarge_shrinksToOneKey() throws IOException {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          boolean fits =
+              new String(exchange.getRequestBody().readAllBytes(), UTF_8).contains("\"limit\":1,");
+          exchange.sendResponseHeaders(fits ? 200 : 429, 0);
+          exchange.getResponseBody().write((fits ? FIRST : "{}").getBytes(UTF_8));
+          exchange.close();
+        });
+    server.start();
+    try (var etcd =
+        new EtcdGateway(
+            URI.create("http://127.0.0.1:" + server.getAddress().getPort()), Map.of(), skipped)) {
+      assertThat(etcd.read().findFirst()).map(put -> put.key().text()).contains("a");
+    } finally {
+      server.stop(0);
+    }
+  }
 }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *                          |   | label, UTF-8, to the end |
  *                          flags: 00 released, nothing follows   01 held   02 held, a label follows
  *                                 05, 06: as 01, 02, with the keys of RetentionCodec before the label
+ *                                 plus 10: with the tag of RetentionCodec after the keys
  * kind 03, a token secret: | bytes of the secret, to the end; at least one |
  * kind 04, a retention:    | keep-versions, varint | keep-age in ms, varint |
  * kind 06, a safe point:   | revision, varint |
@@ -45,6 +46,7 @@ final class MetadataRecordCodec {
   private static final int HELD = 1;
   private static final int HELD_WITH_LABEL = 2;
   private static final int PARTIAL = 4;
+  private static final int TAG = 0x10;
 
   private static final int RELEASED_BYTES = Long.BYTES + 1;
   private static final int HELD_BYTES = RELEASED_BYTES + 3 * Long.BYTES;
@@ -70,7 +72,7 @@ final class MetadataRecordCodec {
           change.hold() == null
               ? RELEASED_BYTES
               : HELD_BYTES
-                  + RetentionCodec.encodeKeys(change.hold()).length
+                  + RetentionCodec.encodeKeysAndTag(change.hold()).length
                   + utf8(change.hold().label()).length;
       case LogRecord.PageTokenSecret change -> change.secret().length;
       case LogRecord.RetentionChange change ->
@@ -125,11 +127,12 @@ final class MetadataRecordCodec {
         .put(
             (byte)
                 ((hold.label() == null ? HELD : HELD_WITH_LABEL)
-                    | (hold.isPartial() ? PARTIAL : 0)))
+                    | (hold.isPartial() ? PARTIAL : 0)
+                    | (hold.isTag() ? TAG : 0)))
         .putLong(hold.revision().value())
         .putLong(hold.createdAt().toEpochMilli())
         .putLong(hold.expiresAt().toEpochMilli())
-        .put(RetentionCodec.encodeKeys(hold))
+        .put(RetentionCodec.encodeKeysAndTag(hold))
         .put(utf8(hold.label()));
   }
 
@@ -185,13 +188,15 @@ final class MetadataRecordCodec {
     String id = HexFormat.of().toHexDigits(rest.getLong());
     int flags = rest.get();
     Hold hold =
-        switch (flags) {
-          case RELEASED -> null;
-          case HELD, HELD_WITH_LABEL, HELD | PARTIAL, HELD_WITH_LABEL | PARTIAL ->
-              hold(id, rest, flags);
-          default ->
-              throw LogRecordCodec.corrupted(head.revision(), "has unknown flags " + flags, null);
-        };
+        flags == RELEASED
+            ? null
+            : switch (flags & ~TAG) {
+              case HELD, HELD_WITH_LABEL, HELD | PARTIAL, HELD_WITH_LABEL | PARTIAL ->
+                  hold(id, rest, flags);
+              default ->
+                  throw LogRecordCodec.corrupted(
+                      head.revision(), "has unknown flags " + flags, null);
+            };
     return new LogRecord.HoldChange(head.revision(), head.previous(), head.timeMs(), id, hold);
   }
 
@@ -200,13 +205,14 @@ final class MetadataRecordCodec {
     Instant createdAt = Instant.ofEpochMilli(rest.getLong());
     Instant expiresAt = Instant.ofEpochMilli(rest.getLong());
     KeyRanges keys = (flags & PARTIAL) == 0 ? KeyRanges.ALL : RetentionCodec.decodeKeys(rest);
+    Hold.Tag tag = (flags & TAG) == 0 ? null : RetentionCodec.decodeTag(rest);
     String label = null;
     if ((flags & HELD_WITH_LABEL) != 0) {
       byte[] utf8 = new byte[rest.remaining()];
       rest.get(utf8);
       label = new String(utf8, StandardCharsets.UTF_8);
     }
-    return new Hold(id, revision, keys, label, createdAt, expiresAt);
+    return new Hold(id, revision, keys, label, createdAt, expiresAt, tag);
   }
 
   private static byte[] remaining(ByteBuffer rest) {

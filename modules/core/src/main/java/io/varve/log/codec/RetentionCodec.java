@@ -10,10 +10,12 @@ import io.varve.model.history.RangeMap;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.RetentionState;
 import io.varve.model.history.SafePoints;
+import io.varve.model.history.TagName;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * safe points: | list of: range, revision |
  * order:       | number | prefix | keys | keep-versions | cutoff | last revision that it evaluates |
  * keys:        | list of ranges |
+ * tag:         | name | prefix | owner | bytes |
  * </pre>
  *
  * <p>Every method that decodes throws {@code STORAGE_CORRUPTED} for invalid bytes.
@@ -107,6 +110,12 @@ public final class RetentionCodec {
   private static SafePoints safePoints(FieldReader in) {
     List<RangeMap.Part<Long>> parts =
         in.list(() -> new RangeMap.Part<>(in.range(), new Revision(in.number()).value()));
+    boolean isSorted =
+        IntStream.range(1, parts.size())
+            .allMatch(i -> parts.get(i).range().first().equals(parts.get(i - 1).range().end()));
+    if (parts.isEmpty() || parts.getLast().range().end() != null || !isSorted) {
+      throw new IllegalArgumentException("The safe points do not cover all keys.");
+    }
     return SafePoints.NONE.raise(new SafePoints(new RangeMap<>(parts)));
   }
 
@@ -125,10 +134,25 @@ public final class RetentionCodec {
         in.number());
   }
 
-  /** Encodes the keys of a partial hold. For any other hold, the result is empty. */
-  public static byte[] encodeKeys(Hold hold) {
+  /** Encodes the keys of a hold if it is partial, and then its tag if it has one. */
+  public static byte[] encodeKeysAndTag(Hold hold) {
     FieldWriter out = new FieldWriter();
-    return (hold.isPartial() ? out.list(hold.exactKeys().ranges(), out::range) : out).toBytes();
+    if (hold.isPartial()) {
+      out.list(hold.exactKeys().ranges(), out::range);
+    }
+    Hold.Tag tag = hold.tag();
+    if (tag != null) {
+      out.text(tag.name().text()).key(tag.prefix()).text(tag.owner()).number(tag.bytes());
+    }
+    return out.toBytes();
+  }
+
+  /** Reads a tag at the position of {@code bytes}. */
+  public static Hold.Tag decodeTag(ByteBuffer bytes) {
+    return FieldReader.read(
+        "a tag",
+        bytes,
+        in -> new Hold.Tag(new TagName(in.text()), in.key(), in.text(), in.number()));
   }
 
   /** Reads the keys of a partial hold at the position of {@code bytes}. */

@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param deletedRanges ranges whose keys it deleted, except the keys in {@code writes}
  * @param writes the keys it wrote, each once, in no order
  * @param more whether it wrote more keys than listed
- * @param isTrimmed whether the commit was trimmed from the log, so that only time and attribution
- *     are known
  */
 public record CommitRecord(
     Revision revision,
@@ -27,13 +25,7 @@ public record CommitRecord(
     @Nullable Attribution attribution,
     List<KeyRange> deletedRanges,
     List<KeyWrite> writes,
-    boolean more,
-    boolean isTrimmed) {
-  /** Returns a commit that the log no longer has. */
-  public static CommitRecord trimmed(Revision revision, Instant time, Attribution attribution) {
-    return new CommitRecord(
-        revision, time, null, null, attribution, List.of(), List.of(), false, true);
-  }
+    boolean more) {
 
   /**
    * A key that was written.

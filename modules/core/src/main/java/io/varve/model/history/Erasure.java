@@ -2,6 +2,7 @@ package io.varve.model.history;
 
 import io.varve.model.KeyRange;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,4 +42,13 @@ public record Erasure(long revision, Instant time, KeyRange range, long upTo) {
       return new Obstacle(Kind.WORK, null, detail);
     }
   }
+
+  /**
+   * An erasure, with what its keys had when it was ordered.
+   *
+   * @param oldValues the number of values that it removes, without those that were pruned before
+   * @param currentValues the number of values that stay because they are current
+   * @param tags the tags that no longer keep its keys
+   */
+  public record Ordered(Erasure erasure, long oldValues, long currentValues, List<Hold.Tag> tags) {}
 }

@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param commits the commits, newest first
  * @param next the next page has the commits below this revision; null on the last page
+ * @param prunedTo commits up to this revision may be missing, or may lack keys; 0 if nothing was
+ *     removed
  */
-public record LogPage(List<Item> commits, @Nullable Revision next) {
+public record LogPage(List<Item> commits, @Nullable Revision next, Revision prunedTo) {
 
   /**
    * A commit, as far as its versions are stored.

@@ -4,8 +4,10 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -53,7 +55,9 @@ public record RangeMap<V>(List<Part<V>> parts) {
   public Stream<V> valuesIn(KeyRange range) {
     return range.isEmpty()
         ? Stream.of(get(range.first()))
-        : parts.stream().filter(part -> part.range.overlaps(range)).map(Part::value);
+        : parts.subList(indexOf(range.first()), parts.size()).stream()
+            .takeWhile(part -> part.range.overlaps(range))
+            .map(Part::value);
   }
 
   /** Returns the keys whose value is {@code wanted}. */
@@ -93,6 +97,26 @@ public record RangeMap<V>(List<Part<V>> parts) {
       }
     }
     return new RangeMap<>(List.copyOf(changed));
+  }
+
+  /** Combines the values that two maps give each key, in linear time. Joins equal neighbors. */
+  public <T> RangeMap<T> combine(RangeMap<V> other, BiFunction<V, V, T> combiner) {
+    Comparator<@Nullable Key> byEnd = Comparator.nullsLast(Key::compareTo);
+    List<Part<T>> combined = new ArrayList<>();
+    int mine = 0;
+    int theirs = 0;
+    while (mine < parts.size()) {
+      Part<V> one = parts.get(mine);
+      Part<V> another = other.parts.get(theirs);
+      int order = byEnd.compare(one.range.end(), another.range.end());
+      append(
+          combined,
+          (order <= 0 ? one : another).range.end(),
+          combiner.apply(one.value, another.value));
+      mine += order <= 0 ? 1 : 0;
+      theirs += order >= 0 ? 1 : 0;
+    }
+    return new RangeMap<>(List.copyOf(combined));
   }
 
   private static <V> void append(List<Part<V>> parts, @Nullable Key end, V value) {

@@ -1,6 +1,7 @@
 package io.varve.model.history;
 
 import io.varve.model.Key;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import java.util.List;
 
@@ -16,6 +17,7 @@ import java.util.List;
  * @param bytes the bytes of the keys and values that it writes
  * @param isTooLarge whether the revert exceeds the limits of a transaction
  * @param firstKeys the first keys that it writes
+ * @param skipped the keys that were left out on request, because their earlier state is missing
  */
 public record RevertSummary(
     Revision target,
@@ -25,7 +27,8 @@ public record RevertSummary(
     long leftAlone,
     long bytes,
     boolean isTooLarge,
-    List<Key> firstKeys) {
+    List<Key> firstKeys,
+    KeyRanges skipped) {
   /** The number of keys that the revert writes. */
   public long keys() {
     return added + changed + removed;

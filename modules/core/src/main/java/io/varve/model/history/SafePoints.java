@@ -19,11 +19,26 @@ public record SafePoints(RangeMap<Long> byKey) {
 
   /** Returns the higher of the two safe points for each key. */
   public SafePoints raise(SafePoints others) {
-    SafePoints raised = this;
-    for (RangeMap.Part<Long> part : others.byKey.parts()) {
-      raised = raised.raise(part.range(), part.value());
-    }
-    return raised;
+    return new SafePoints(byKey.combine(others.byKey, Math::max));
+  }
+
+  /** Returns the safe points of a summary of {@link RangeSummary#ofMaxima}. */
+  public static SafePoints of(RangeSummary removed) {
+    return NONE.raise(new SafePoints(removed.toMap()));
+  }
+
+  /**
+   * Returns these safe points within the bounds of a {@link RangeSummary}, which may raise some.
+   */
+  public SafePoints bounded() {
+    RangeSummary summary = RangeSummary.ofMaxima();
+    byKey.parts().forEach(part -> summary.add(part.range(), part.value()));
+    return of(summary);
+  }
+
+  /** Returns the keys that cannot be read at {@code revision}. */
+  public KeyRanges prunedAt(long revision) {
+    return byKey.keysWhere(safePoint -> revision != 0 && safePoint > revision);
   }
 
   /** Returns a copy in which no safe point is above {@code revision}. */

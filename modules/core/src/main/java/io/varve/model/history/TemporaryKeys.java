@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * API, and the keys that are attached to them. Like a key with an expiry, such a key is pruned
  * entirely once its delete is older than keep-age, whatever keep-versions is.
  *
- * @param ranges the keys that are temporary whatever their values are
+ * @param ranges the keys of which keep-versions retains nothing, deleted or not
  */
 public record TemporaryKeys(KeyRanges ranges) {
   /** The media type of the values that the etcd API writes. */

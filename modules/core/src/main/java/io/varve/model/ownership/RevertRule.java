@@ -2,9 +2,12 @@ package io.varve.model.ownership;
 
 import io.varve.model.Entry;
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.Value;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +19,8 @@ public interface RevertRule {
   RevertRule DEFAULT =
       new RevertRule() {
         @Override
-        public boolean isData(Key key) {
-          return true;
+        public KeyRanges bookkeeping() {
+          return KeyRanges.NONE;
         }
 
         @Override
@@ -43,8 +46,8 @@ public interface RevertRule {
    */
   default void requireOwnRevision(Revision named, Function<Key, @Nullable Entry> current) {}
 
-  /** Returns false for a row of the owner's bookkeeping, which a revert does not even count. */
-  boolean isData(Key key);
+  /** Returns the rows of the owner's bookkeeping, which a revert does not even read. */
+  KeyRanges bookkeeping();
 
   /**
    * Whether the key belongs to a lease, given its value or its absence. A revert does not change
@@ -60,4 +63,21 @@ public interface RevertRule {
    * the key does not exist.
    */
   Value restore(Value earlier, @Nullable Entry current);
+
+  /**
+   * Returns the check of one revert.
+   *
+   * @param current reads the newest entries of a range, lazily
+   */
+  default SafetyCheck newSafetyCheck(Function<KeyRange, Stream<Entry>> current) {
+    return SafetyCheck.NONE;
+  }
+
+  /** Finds the earlier values that would harm the program which uses them. Used by one thread. */
+  interface SafetyCheck {
+    SafetyCheck NONE = (_, _, _) -> null;
+
+    /** Returns the danger and its remedy, or null. {@code now} is null if the key is absent. */
+    @Nullable String dangerOf(Key key, Value earlier, @Nullable Value now);
+  }
 }

@@ -7,6 +7,7 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Value;
 import io.varve.model.history.RangeMap;
+import io.varve.model.history.RangeSummary;
 import io.varve.model.history.SafePoints;
 import io.varve.mvcc.gc.GcSafePoint;
 import io.varve.mvcc.gc.PruneRule;
@@ -14,14 +15,15 @@ import io.varve.mvcc.gc.RetentionFilter;
 import io.varve.mvcc.read.HeldRevisions;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which versions a flush leaves out, since the rules no longer keep them. Thread-safe.
  *
- * @param snapshots for each range of the rules, the revisions in use
+ * @param snapshots for each key, the revisions in use
  */
-record FlushCollapse(RangeMap<PruneRule> rules, List<long[]> snapshots) {
+record FlushCollapse(RangeMap<PruneRule> rules, Function<Key, long[]> snapshots) {
   /**
    * Returns the plan for omitting versions of these memtables, or null if all versions must be
    * kept. Stores and publishes the safe points that the plan requires.
@@ -35,7 +37,7 @@ record FlushCollapse(RangeMap<PruneRule> rules, List<long[]> snapshots) {
       HeldRevisions heldBefore) {
     if (rules
         .valuesIn(KeyRange.ALL)
-        .allMatch(rule -> rule.cutoff().highest() < immutable.firstRevision())) {
+        .allMatch(rule -> rule.cutoff().byAge() < immutable.firstRevision())) {
       return null;
     }
     HeldRevisions held = heldBefore.plus(safePoint.held());
@@ -46,23 +48,21 @@ record FlushCollapse(RangeMap<PruneRule> rules, List<long[]> snapshots) {
   }
 
   private static FlushCollapse of(RangeMap<PruneRule> rules, HeldRevisions held) {
-    return new FlushCollapse(
-        rules, rules.parts().stream().map(part -> held.in(part.range())).toList());
+    return new FlushCollapse(rules, held.byKey());
   }
 
   private SafePoints safePointsFor(ImmutableMemTables immutable) {
-    long[] lower = new long[snapshots.size()];
-    long[] upper = new long[snapshots.size()];
+    RangeSummary lower = RangeSummary.ofMaxima();
+    RangeSummary upper = RangeSummary.ofMaxima();
     immutable.forEachKey(raising(lower), raising(upper));
-    return SafePoints.NONE.raise(
-        new SafePoints(rules.withValues(i -> Math.max(lower[i], upper[i]))));
+    return SafePoints.of(lower).raise(SafePoints.of(upper));
   }
 
-  private KeyVisitor raising(long[] safePoints) {
+  private KeyVisitor raising(RangeSummary safePoints) {
     return (key, newestFirst) -> {
-      if (newestFirst.size() > 1) {
-        int range = rules.indexOf(key);
-        safePoints[range] = Math.max(safePoints[range], forEachKept(key, newestFirst, _ -> {}));
+      long needed = newestFirst.size() > 1 ? forEachKept(key, newestFirst, _ -> {}) : 0;
+      if (needed > 0) {
+        safePoints.add(key, needed);
       }
     };
   }
@@ -72,9 +72,8 @@ record FlushCollapse(RangeMap<PruneRule> rules, List<long[]> snapshots) {
    * versions requires.
    */
   long forEachKept(Key key, List<VersionNode> newestFirst, Consumer<VersionNode> kept) {
-    int range = rules.indexOf(key);
-    RetentionFilter filter =
-        new RetentionFilter(rules.parts().get(range).value(), snapshots.get(range));
+    // Only prune knows which keys the size limit spares.
+    var filter = new RetentionFilter(rules.get(key).byAgeOnly(), snapshots.apply(key));
     for (VersionNode version : newestFirst) {
       Value value = version.value();
       if (!filter.drops(version.revision(), value == null ? 0 : value.renewedRevision(), false)) {

@@ -3,6 +3,7 @@ package io.varve.mvcc.gc;
 import io.varve.model.KeyRange;
 import io.varve.model.capacity.HeapShare;
 import io.varve.mvcc.index.KeyCountTable;
+import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.AuthorTable;
 import io.varve.mvcc.schema.CoordinationTable;
@@ -17,7 +18,6 @@ import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.util.function.LongPredicate;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +34,7 @@ final class CommitSweep {
    * ranges whose safe points are above them, so every range that can be read has the same state at
    * both revisions. The times of the safe points are kept, so that reads of the other ranges are
    * refused. The times before lost revisions are kept too. A pass ends below the snapshots in use,
-   * whose times stay exact.
+   * whose times stay exact. A tag keeps only its own time.
    *
    * A pass reads the key of every version. So it waits until as many revisions were pruned as there
    * are versions, and the cost for each commit is constant. A restart begins the pass again.
@@ -84,7 +84,9 @@ final class CommitSweep {
     long aged =
         Math.max(snapshots.highestSafePoint(), CoordinationTable.wasUsed(storage) ? cutoff : 0);
     long below =
-        LongStream.of(snapshots.held().in(KeyRange.ALL))
+        snapshots.held().all().stream()
+            .filter(held -> !held.isTag())
+            .mapToLong(HeldRevisions.Held::revision)
             .filter(held -> held >= swept && held > 0)
             .reduce(Math.min(flushed, aged), Math::min);
     boolean isDue = below > swept && below - swept >= storage.stats().estimatedVersions();
@@ -125,6 +127,7 @@ final class CommitSweep {
         return true;
       }
       snapshots.safePoints().byKey().valuesIn(KeyRange.ALL).forEach(marked::add);
+      snapshots.held().all().forEach(held -> marked.add(held.revision()));
       lost.ranges().forEach(range -> marked.add(range.above().value()));
       nextSecond = new TimeIndex(storage).sweep(nextSecond, marked.below(), marked, ROWS_PER_STEP);
       if (nextSecond == 0) {

@@ -11,6 +11,7 @@ import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.index.ChangeIndex;
 import io.varve.mvcc.index.IndexRebuild;
 import io.varve.mvcc.read.SnapshotRegistry;
+import io.varve.mvcc.schema.ErasureLedger;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.LostRevisionTable;
 import io.varve.storage.StorageService;
@@ -33,6 +34,7 @@ public final class GarbageCollector {
   private final VersionPruner pruner;
   private final OneTimePrune oneTime;
   private final CommitSweep commitSweep;
+  private final HeavyRanges heavy;
   private final TableConversion conversion;
 
   /**
@@ -41,9 +43,14 @@ public final class GarbageCollector {
    * @param rules the policy, turned into revisions
    * @param orders the order of the request, or else the logged orders
    * @param logUpTo the revision up to which {@link LogTrimPolicy#PRUNED} trims the log
+   * @param maxHistoryBytes the size limit of history
    */
   public record Work(
-      RetentionPolicy policy, RangeMap<PruneRule> rules, List<PruneOrder> orders, long logUpTo) {}
+      RetentionPolicy policy,
+      RangeMap<PruneRule> rules,
+      List<PruneOrder> orders,
+      long logUpTo,
+      long maxHistoryBytes) {}
 
   /**
    * Continues from the progress that is stored.
@@ -81,6 +88,7 @@ public final class GarbageCollector {
             maxHeapBytes / 2,
             key -> memTables.view().hasVersion(key),
             temporary);
+    this.heavy = new HeavyRanges(storage);
     this.pruner = new VersionPruner(storage, pruneProgress, step);
     this.oneTime = new OneTimePrune(safePoint.meta(), pruneProgress, step);
     this.commitSweep = new CommitSweep(storage, safePoint.snapshots(), lost);
@@ -112,9 +120,15 @@ public final class GarbageCollector {
    * @param yieldPoint is called between steps, and may let a flush run
    */
   public boolean erase(Erasure erasure, Runnable yieldPoint) {
+    new ErasureLedger(step.storage()).record(erasure, step.storage(), yieldPoint);
     boolean isRemoved =
         oneTime.erase(erasure, new PruneRun(Duration.ZERO, yieldPoint, System::nanoTime));
     changes.erase(erasure.range(), yieldPoint);
+    heavy.erase(erasure.range());
+    if (isRemoved) {
+      step.safePoint().erase(erasure.range());
+      new HeldKeyTable(step.storage()).erase(erasure, step.safePoint().held());
+    }
     memTables.trim(step.safePoint().snapshots().oldestReader());
     return isRemoved;
   }
@@ -122,7 +136,7 @@ public final class GarbageCollector {
   private boolean count(PruneRequest request, Work work, PruneRun run) {
     PruneOrder order = request.retention() == null ? null : work.orders().getFirst();
     return order == null
-        ? work.rules().parts().stream()
+        ? heavy.limit(work.rules()).parts().stream()
             .allMatch(part -> oneTime.count(part.range(), part.value(), run))
         : order.keys().ranges().stream()
             .allMatch(range -> oneTime.count(range, PruneRule.of(order), run));
@@ -132,7 +146,9 @@ public final class GarbageCollector {
     logTrimmer.trim(request.log(), step.flushed().getAsLong(), work.logUpTo());
     oneTime.accept(work.orders());
     pruneProgress.useTemporaryKeys(step.temporary());
-    boolean complete = pruner.prune(work.rules(), run);
+    boolean complete =
+        heavy.measure(work.rules(), work.maxHistoryBytes(), step.flushed().getAsLong(), run);
+    complete &= pruner.prune(heavy.limit(work.rules()), run.restart(request.budget()));
     complete &= oneTime.resume(work.policy(), run.restart(request.budget()));
     changes.countRemoved(run.versions());
     complete &= request.retention() == null || !oneTime.hasUnfinished();

@@ -9,7 +9,9 @@ import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedRowWriter;
+import io.varve.storage.SstIngestion;
 
 /**
  * Raises safe points, on disk and in memory.
@@ -36,7 +38,7 @@ public record GcSafePoint(StoreMeta meta, StoreFormat format, SnapshotRegistry s
     long highest = needed.highest(KeyRange.ALL);
     Invariant.check(
         highest <= visible, "a safe point must not exceed the visible revision", visible, highest);
-    SafePoints raised = current().raise(needed);
+    SafePoints raised = current().raise(needed).bounded();
     if (!raised.equals(current())) {
       if (raised.byKey().parts().size() > 1) {
         format.raiseForHistory(); // only then can there be a hold of some of the keys
@@ -52,5 +54,15 @@ public record GcSafePoint(StoreMeta meta, StoreFormat format, SnapshotRegistry s
     rows.put(
         VersionedKeyCodec.SAFE_POINT, VersionedKeyCodec.revisionBytes(now.highest(KeyRange.ALL)));
     rows.put(VersionedKeyCodec.SAFE_POINTS, RetentionCodec.encode(now));
+  }
+
+  /** Gives an erased range one safe point, since the bounds within it are names of its keys. */
+  void erase(KeyRange range) {
+    long highest = current().highest(range);
+    var _ = raise(SafePoints.NONE.raise(range, highest), highest);
+    try (SstIngestion files = meta.storage().ingest(ColumnFamily.VERSIONS)) {
+      addTo(files);
+      files.commit();
+    }
   }
 }

@@ -1,6 +1,10 @@
 package io.varve.mvcc.gc;
 
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.model.history.Erasure;
+import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
@@ -9,8 +13,10 @@ import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -98,13 +104,11 @@ record HeldKeyTable(StorageService storage) {
    */
   record Page(List<HeldKey> keys, boolean isFull) {}
 
-  /**
-   * Returns the first wanted keys whose snapshots are no longer in the sorted list of snapshots in
-   * use.
-   */
-  Page released(long[] inUse, Predicate<HeldKey> wanted) {
+  /** Returns the first wanted keys that can no longer be read at their snapshots. */
+  Page released(HeldRevisions inUse, Predicate<HeldKey> wanted) {
     List<HeldKey> found = new ArrayList<>();
     long keyBytes = 0;
+    Map<Long, KeyRanges> keysInUse = new HashMap<>();
     try (StorageIterator rows = storage.iterate(ColumnFamily.META, PREFIX)) {
       rows.seek(PREFIX);
       while (StoreMeta.hasPrefix(rows, PREFIX)) {
@@ -113,13 +117,15 @@ record HeldKeyTable(StorageService storage) {
         }
         byte[] row = rows.key();
         long snapshot = ByteBuffer.wrap(row).getLong(PREFIX.length);
-        if (Arrays.binarySearch(inUse, snapshot) >= 0) {
-          rows.seek(StoreMeta.numbered(PREFIX, snapshot + 1));
+        Key key = Key.wrap(Arrays.copyOfRange(row, KEY_AT, row.length));
+        KeyRanges held = keysInUse.computeIfAbsent(snapshot, inUse::keysAt);
+        if (held.contains(key)) {
+          Key end = held.within(new KeyRange(key, null)).getFirst().end();
+          rows.seek(end == null ? StoreMeta.numbered(PREFIX, snapshot + 1) : row(snapshot, end));
           continue;
         }
         long cutoff = StoreMeta.fields("prune-held", rows.value(), Long.BYTES).getLong();
-        HeldKey one =
-            new HeldKey(snapshot, Key.wrap(Arrays.copyOfRange(row, KEY_AT, row.length)), cutoff);
+        HeldKey one = new HeldKey(snapshot, key, cutoff);
         if (wanted.test(one)) {
           found.add(one);
           keyBytes += one.key.length();
@@ -128,5 +134,18 @@ record HeldKeyTable(StorageService storage) {
       }
     }
     return new Page(found, false);
+  }
+
+  /** Deletes the rows of the versions that an erasure has removed, since they name its keys. */
+  void erase(Erasure erasure, HeldRevisions inUse) {
+    Page page;
+    do {
+      page =
+          released(
+              inUse, held -> erasure.range().contains(held.key) && held.cutoff <= erasure.upTo());
+      var rows = new StorageBatch();
+      page.keys.forEach(held -> rows.delete(ColumnFamily.META, row(held.snapshot, held.key)));
+      new StoreMeta(storage).write(rows);
+    } while (page.isFull);
   }
 }

@@ -28,6 +28,15 @@ public record HistorySizeLimit(
   private static final double BEGINS_AT = 0.7;
   private static final double ENDS_AT = 0.5;
 
+  private static final double MIN_SPARED = 0.01;
+  private static final double MAX_SPARED = 0.35;
+
+  /** Returns the bytes that the light prefixes share, and that a cut of some history spares. */
+  static long bytesToSpare(long historyBytes, long maxBytes) {
+    return Math.clamp(
+        historyBytes / 2, (long) (MIN_SPARED * maxBytes), (long) (MAX_SPARED * maxBytes));
+  }
+
   /**
    * An amount of history. The versions are assumed to have been superseded at revisions that are
    * spread evenly above one revision and up to another revision.
@@ -90,7 +99,9 @@ public record HistorySizeLimit(
       (part.value().prefix() == null ? underDefault : underPrefixes).add(all.getLast());
     }
     long first =
-        revisionThatFrees(underDefault, Math.max(excess(bytesAfter(all, 0)), (double) giveUpBytes));
+        revisionThatFrees(
+            underDefault,
+            Math.max(excess(bytesAfter(all, 0) + sparedBytes(all)), (double) giveUpBytes));
     // A burst of the last minutes, which cannot go yet, must not cost a year of another prefix.
     double old = bytesAfter(underPrefixes, 0) - bytesAfter(underPrefixes, upTo);
     long second = revisionThatFrees(underPrefixes, excess(old));
@@ -100,6 +111,17 @@ public record HistorySizeLimit(
                 all.get(i)
                     .cutoffFor(rules.parts().get(i).value().prefix() == null ? first : second))
         .toList();
+  }
+
+  /** Estimates what earlier cuts have left behind, which {@link #bytesAfter} does not count. */
+  private long sparedBytes(List<History> ranges) {
+    long left =
+        ranges.stream()
+            .map(History::retained)
+            .filter(span -> span.upTo <= span.above)
+            .mapToLong(Span::bytes)
+            .sum();
+    return Math.min(left, (long) (MAX_SPARED * maxBytes));
   }
 
   private double excess(double bytes) {

@@ -9,14 +9,14 @@ import io.varve.model.Revision;
 import io.varve.model.history.Erasure;
 import io.varve.model.history.PruneOrder;
 import io.varve.model.history.RetentionPolicy;
+import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.schema.StoreMeta;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.LongStream;
+import java.util.Set;
 
 /**
  * Carries out {@link PruneOrder}s, each by a scan of its keys. Used by one maintenance thread. It
@@ -41,7 +41,7 @@ final class OneTimePrune {
    * For each order whose last pass had to keep versions for snapshots, the revisions that were in
    * use during that pass.
    */
-  private final Map<PruneOrder, long[]> waitsFor = new HashMap<>();
+  private final Map<PruneOrder, Set<HeldRevisions.Held>> waitsFor = new HashMap<>();
 
   /** Whether an order has removed versions that the estimates still count. */
   private boolean hasRemoved;
@@ -117,7 +117,7 @@ final class OneTimePrune {
     Progress progress =
         new Progress(new PruneOrder(0, null, keys, 1, erasure.upTo(), erasure.upTo()));
     while (!progress.rest.isEmpty()) {
-      progress = nextPage(progress, keys, run);
+      progress = nextPage(progress, run);
     }
     resetEstimates(keys, run);
     return !progress.isHeldBack;
@@ -130,20 +130,20 @@ final class OneTimePrune {
 
   private boolean finishPass(Progress from, KeyRanges allowed, Orders stored, PruneRun run) {
     PruneOrder order = from.order;
-    long[] held = step.safePoint().held().in(KeyRange.ALL);
+    Set<HeldRevisions.Held> held = step.safePoint().held().below(order.cutoff(), KeyRange.ALL);
     int at = stored.unfinished.indexOf(from);
     Progress progress = new Progress(order, from.rest.intersection(allowed), from.isHeldBack);
     while (!progress.rest.isEmpty()) {
       if (!run.yieldAndCheckTime()) {
         return false;
       }
-      progress = nextPage(progress, order.keys().intersection(allowed), run);
+      progress = nextPage(progress, run);
       stored.unfinished.set(at, progress);
       write(stored);
     }
     if (progress.isHeldBack) {
       stored.unfinished.set(at, new Progress(order));
-      waitsFor.put(order, LongStream.of(held).filter(one -> one < order.cutoff()).toArray());
+      waitsFor.put(order, held);
     } else {
       stored.unfinished.remove(at);
     }
@@ -162,15 +162,14 @@ final class OneTimePrune {
     }
   }
 
-  private Progress nextPage(Progress at, KeyRanges keys, PruneRun run) {
+  private Progress nextPage(Progress at, PruneRun run) {
     List<KeyRange> rest = new ArrayList<>(at.rest.ranges());
     KeyRange first = rest.removeFirst();
-    // The whole range of the order, so that its safe point stays in one piece.
-    KeyRange range = keys.ranges().stream().filter(first::overlaps).findFirst().orElse(first);
+
     PruneStep.KeyPage page = step.firstKeys(first);
     var task =
         new PruneStep.Task(
-            range, PruneRule.of(at.order), at.order.upTo(), PruneStep.Count.NONE, false);
+            first, PruneRule.of(at.order), at.order.upTo(), PruneStep.Count.NONE, false);
     long removed = run.versions();
     boolean isHeldBack = step.run(page.keys(), task, run).isHeldBack();
     hasRemoved |= run.versions() > removed;
@@ -181,10 +180,9 @@ final class OneTimePrune {
   }
 
   private boolean isWaiting(PruneOrder order) {
-    long[] held = step.safePoint().held().in(KeyRange.ALL);
-    long[] needed = waitsFor.getOrDefault(order, new long[0]);
-    return needed.length > 0
-        && LongStream.of(needed).allMatch(revision -> Arrays.binarySearch(held, revision) >= 0);
+    Set<HeldRevisions.Held> needed = waitsFor.getOrDefault(order, Set.of());
+    return !needed.isEmpty()
+        && step.safePoint().held().below(order.cutoff(), KeyRange.ALL).containsAll(needed);
   }
 
   private Orders read() {

@@ -100,8 +100,8 @@ final class PruneBatch {
         progress.id,
         rows,
         now -> {
-          now.consume(dueTo, dueBytes, rule.cutoff());
           now.addRetained(retainedBytes);
+          now.consume(dueTo, dueBytes, rule.cutoff());
         });
     return false;
   }

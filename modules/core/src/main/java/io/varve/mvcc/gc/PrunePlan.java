@@ -4,12 +4,15 @@ import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Value;
+import io.varve.model.history.RangeSummary;
 import io.varve.model.history.TemporaryKeys;
+import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.MeteredIterator;
 import io.varve.storage.StorageService;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -41,15 +44,15 @@ final class PrunePlan {
   final PendingRemovals removals = new PendingRemovals();
   final List<HeldKeyTable.HeldKey> held = new ArrayList<>();
 
-  /** The safe point that the removals require. */
-  long safePoint;
+  /** The safe points that the removals require. */
+  final RangeSummary safePoints = RangeSummary.ofMaxima();
 
   /** By how much {@link RangeProgress#retainedBytes} changes. */
   long retainedBytes;
 
   private final List<Key> keys;
   private final PruneStep.Task task;
-  private final long[] snapshots;
+  private final Function<Key, long[]> snapshots;
   private final Predicate<Key> hasUnflushed;
   private final TemporaryKeys temporary;
 
@@ -64,16 +67,19 @@ final class PrunePlan {
       List<Key> sorted,
       Position from,
       PruneStep.Task task,
-      long[] snapshots,
+      HeldRevisions snapshots,
       Predicate<Key> hasUnflushed,
       TemporaryKeys temporary) {
     this.temporary = temporary;
     this.keys = sorted;
     this.task = task;
-    this.snapshots = snapshots;
+    this.snapshots = snapshots.byKey();
     this.hasUnflushed = hasUnflushed;
     this.index = from.index();
-    this.unfinished = from.filter() == null ? null : from.filter().continueWith(snapshots);
+    this.unfinished =
+        from.filter() == null
+            ? null
+            : from.filter().continueWith(this.snapshots.apply(sorted.get(index)));
   }
 
   /** Returns whether the given number of keys, with the given total bytes, fills one step. */
@@ -146,7 +152,7 @@ final class PrunePlan {
   }
 
   private RetentionFilter begin(Key key, byte[] prefix, ForwardCursor rows) {
-    RetentionFilter filter = new RetentionFilter(task.rule(), snapshots);
+    RetentionFilter filter = new RetentionFilter(ruleOf(key), snapshots.apply(key));
     removalsBeforeKey = removals.count();
     byte[] newest = rows.firstAtOrAbove(prefix);
     if (newest != null
@@ -159,9 +165,9 @@ final class PrunePlan {
     return filter;
   }
 
-  private boolean isLeased(Key key, byte[] value) {
-    return temporary.ranges().contains(key)
-        || TemporaryKeys.isLeased(VersionValueCodec.contentType(value));
+  private PruneRule ruleOf(Key key) {
+    PruneRule rule = task.rule().heavyKeys().contains(key) ? task.rule() : task.rule().byAgeOnly();
+    return temporary.ranges().contains(key) ? new PruneRule(1, rule.cutoff()) : rule;
   }
 
   private void take(Key key, RetentionFilter filter, byte[] row, byte[] value) {
@@ -170,10 +176,12 @@ final class PrunePlan {
     long expiresAtMs = VersionValueCodec.expiresAtMs(value);
     long revision = VersionedKeyCodec.revision(row);
     boolean isTemporary =
-        expiresAtMs != Value.NEVER || (successor == filter.tombstone() && isLeased(key, value));
+        expiresAtMs != Value.NEVER
+            || (successor == filter.tombstone()
+                && TemporaryKeys.isLeased(VersionValueCodec.contentType(value)));
     if (filter.drops(revision, VersionValueCodec.renewedRevision(value), isTemporary)) {
       removals.add(key, row, bytes, expiresAtMs);
-      safePoint = Math.max(safePoint, successor);
+      safePoints.add(key, successor);
       retainedBytes -= successor <= task.count().countedTo() ? bytes : 0;
       return;
     }

@@ -7,6 +7,7 @@ import io.varve.model.ScanOptions;
 import io.varve.model.history.SafePoints;
 import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.read.FlushedCursor;
+import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.storage.ColumnFamily;
@@ -14,12 +15,11 @@ import io.varve.storage.MeteredIterator;
 import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageService;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +51,7 @@ record PruneStep(
    * the number of these files. So the removals of many steps wait in the heap, and are ingested
    * together. A flush in between does no harm: it only adds newer versions.
    *
-   * The safe point rises only as far as a plan needs, so that a quiet range keeps its past. A
+   * Safe points rise only for the keys that lose versions, so that a quiet range keeps its past. A
    * reader that registered while the plan was made may need one of its removals; in that case the
    * plan is made again.
    */
@@ -104,13 +104,14 @@ record PruneStep(
     boolean isHeldBack = false;
     PrunePlan.Position at = PrunePlan.Position.START;
     while (at.index() < sorted.size()) {
-      long published = safePoint.current().lowest(task.range()); // before the readers are listed
-      long[] snapshots = safePoint.held().in(task.range());
+      SafePoints published = safePoint.current(); // before the readers are listed
+      HeldRevisions snapshots = safePoint.held();
       PrunePlan plan = new PrunePlan(sorted, at, task, snapshots, hasUnflushed, temporary);
       while (plan.step(storage) && plan.heapBytes() < maxHeapBytes) {
         run.yieldToFlush();
       }
-      if (task.isDry() || plan.safePoint <= published || raise(task.range(), plan, snapshots)) {
+      SafePoints needed = SafePoints.of(plan.safePoints);
+      if (task.isDry() || published.raise(needed).equals(published) || raise(needed, snapshots)) {
         if (plan.removals.count() > 0 && !task.isDry()) {
           remove(plan.removals);
         }
@@ -129,10 +130,16 @@ record PruneStep(
    * Raises the safe point as a plan requires. Returns false if a reader has registered since the
    * plan was made and might need versions that the plan removes.
    */
-  private boolean raise(KeyRange range, PrunePlan plan, long[] plannedWith) {
-    SafePoints needed = SafePoints.NONE.raise(range, plan.safePoint);
-    return LongStream.of(safePoint.raise(needed, flushed.getAsLong()).in(range))
-        .allMatch(held -> held >= plan.safePoint || Arrays.binarySearch(plannedWith, held) >= 0);
+  private boolean raise(SafePoints needed, HeldRevisions plannedWith) {
+    Set<HeldRevisions.Held> known = Set.copyOf(plannedWith.all());
+    return safePoint.raise(needed, flushed.getAsLong()).all().stream()
+        .filter(held -> !known.contains(held))
+        .allMatch(
+            held ->
+                held.keys()
+                    .minus(plannedWith.keysAt(held.revision()))
+                    .intersection(needed.prunedAt(held.revision()))
+                    .isEmpty());
   }
 
   private void remove(PendingRemovals removals) {

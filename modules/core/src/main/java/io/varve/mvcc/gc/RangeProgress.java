@@ -13,13 +13,16 @@ import org.jspecify.annotations.Nullable;
 final class RangeProgress {
   /*
    * The writes above `position` are pending. A version that was superseded up to that position and
-   * is still stored is "retained": by keep-versions, by snapshots, or because no pending flush
+   * is still stored is "retained": by keep-versions, by snapshots, as a light key at the size limit, or because no pending flush
    * covered the version. Prune does not return to those writes, so a scan of the range must find
    * the version once the rule allows its removal.
    */
 
   /** A scan that is not needed yet may read this many versions for each revision that has aged. */
   private static final int VERSIONS_PER_REVISION = 8;
+
+  /** A cut scans for retained versions if they exceed this part of the flushes that it removes. */
+  private static final int SCAN_WORTHY_PART = 16;
 
   /** The id under which the flushes of the range are stored. An id is never reused. */
   final long id;
@@ -54,8 +57,8 @@ final class RangeProgress {
   long scannedTo;
 
   /**
-   * The versions that were superseded up to this revision were removed, regardless of
-   * keep-versions.
+   * The versions that were superseded up to this revision were removed from the heavy ranges,
+   * regardless of keep-versions.
    */
   long removedTo;
 
@@ -103,7 +106,10 @@ final class RangeProgress {
 
   /** Notes that the flushes up to a revision were evaluated. */
   void consume(long upTo, long flushBytes, Cutoff cutoff) {
-    if (removedTo >= position) {
+    if (retainedBytes > 0 && upTo > cutoff.byAge()) {
+      unindexedTo = Math.max(unindexedTo, upTo); // a spared version must still go by its age
+    }
+    if (removedTo >= position && retainedBytes <= flushBytes / SCAN_WORTHY_PART) {
       removedTo = Math.max(removedTo, Math.min(cutoff.bySize(), upTo));
     }
     position = Math.max(position, upTo);
@@ -140,7 +146,8 @@ final class RangeProgress {
       addRetained(before.bytes + bytes);
       isMeasured = true;
       scannedTo = lowest.byAge();
-      unindexedTo = lowest.highest() >= unindexedTo ? 0 : unindexedTo;
+      long evaluatedTo = retainedBytes == 0 ? lowest.highest() : lowest.byAge();
+      unindexedTo = evaluatedTo >= unindexedTo ? 0 : unindexedTo;
       // The flushes since it began were then all evaluated by size.
       boolean isAllBySize = lowest.bySize() >= Math.max(before.countTo, cutoff.byAge());
       removedTo = Math.max(removedTo, Math.max(lowest.bySize(), isAllBySize ? position : 0));

@@ -67,11 +67,7 @@ final class VersionPruner {
     List<BooleanSupplier> tasks = new ArrayList<>();
     for (int i = 0; i < ranges.size(); i++) {
       PruneRule rule = rules.parts().get(i).value();
-      var range =
-          new RangePruner(
-              ranges.get(i),
-              new PruneRule(rule.keepVersions(), rule.cutoff().atMost(flushed)),
-              run);
+      var range = new RangePruner(ranges.get(i), rule.atMost(flushed), run);
       tasks.add(range::nextBatchPage);
       tasks.add(() -> range.nextScanPage(versions));
     }
@@ -99,7 +95,7 @@ final class VersionPruner {
     HeldKeyTable.Page released =
         new HeldKeyTable(storage)
             .released(
-                step.safePoint().held().in(KeyRange.ALL),
+                step.safePoint().held(),
                 held -> held.cutoff() <= rules.get(held.key()).cutoff().highest());
     for (RangeProgress progress : pruneProgress.ranges()) {
       List<HeldKeyTable.HeldKey> done =

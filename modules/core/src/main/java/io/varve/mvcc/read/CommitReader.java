@@ -8,7 +8,6 @@ import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
 import io.varve.memtable.MemTables;
 import io.varve.model.ErrorCode;
-import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
@@ -17,11 +16,15 @@ import io.varve.model.StoreException;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.CommitRecord;
 import io.varve.model.history.CommitRecord.KeyWrite;
+import io.varve.mvcc.index.FlushedCommit;
 import io.varve.mvcc.index.KeyCountTable;
+import io.varve.mvcc.index.StoredVersions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -115,11 +118,12 @@ public final class CommitReader {
 
   /**
    * Rebuilds, from the stored versions, the changes that the commits above {@code after} made to
-   * {@code range}, up to {@link #base} at least. These commits have only the writes to that range,
-   * in the order of their keys, and no label or transaction id. Scans the range.
+   * {@code range}, or the first of those commits. These commits have only the writes to that range,
+   * in the order of their keys, and no label or transaction id. May scan the range.
    *
    * @param maxBytes the heap that the commits may take; with 0, the range must be unchanged
-   * @return null if the commits exceed that limit, or if prune may have removed one of their writes
+   * @return null if one commit far exceeds that limit, or if prune may have removed one of their
+   *     writes
    */
   public @Nullable Batch fromHistory(KeyRange range, long after, long maxBytes) {
     long base = base();
@@ -131,58 +135,96 @@ public final class CommitReader {
   /**
    * Returns the commit of {@code revision} with at most {@code maxWrites} of its writes to keys in
    * {@code shown}. If the commit changed no such key, only its time is returned, unless {@code
-   * shown} has all keys. Throws REVISION_PRUNED if the commit was trimmed from the log, and
-   * NOT_FOUND if the revision belongs to a change of metadata and not to a commit.
+   * shown} has all keys. A commit that has left the log is rebuilt from its stored versions. Throws
+   * REVISION_PRUNED if those may all be removed, and NOT_FOUND if the revision belongs to a change
+   * of metadata and not to a commit.
    */
   public CommitRecord commit(Revision revision, KeyRanges shown, int maxWrites) {
-    snapshots.requireReached(revision);
-    try {
-      return describe(revision, shown, maxWrites);
-    } catch (StoreException e) {
-      throw snapshots.damage().note(e);
-    }
+    return read(
+        revision,
+        () -> describe(revision, shown, maxWrites),
+        flushed -> describe(flushed, shown, maxWrites));
   }
 
-  /**
-   * Returns the time and the attribution of a commit, which remain after the commit was trimmed
-   * from the log. Returns null if the commit has no attribution. Also returns null if the caller
-   * may not see the commit. The caller may see the commit if {@code shown} contains all keys, or if
-   * {@code shown} contains {@code key} and the commit wrote a version of that key. Throws
-   * REVISION_IN_FUTURE and REVISION_LOST.
-   */
-  public @Nullable CommitRecord trimmed(Revision revision, KeyRanges shown, @Nullable Key key) {
+  private <T> T read(
+      Revision revision, Supplier<T> fromLog, Function<FlushedCommit, T> fromVersions) {
     snapshots.requireReached(revision);
     try {
-      boolean isShown =
-          shown.cover(KeyRange.ALL)
-              || (key != null && shown.contains(key) && hasVersion(key, revision));
-      VersionReader reader = snapshots.reader();
-      Attribution attribution = isShown ? reader.attributionOf(revision.value()) : null;
-      return attribution == null
-          ? null
-          : CommitRecord.trimmed(revision, reader.times().timeOf(revision.value()), attribution);
-    } catch (StoreException e) {
-      throw snapshots.damage().note(e);
-    }
-  }
-
-  /**
-   * Returns the keys of {@code among} that the commit of {@code revision} may have changed. These
-   * are the keys that the log record names, or all keys of {@code among} if the record was trimmed.
-   * Throws NOT_FOUND, REVISION_IN_FUTURE and REVISION_LOST as {@link #commit} does.
-   */
-  public KeyRanges keysOf(Revision revision, KeyRanges among) {
-    try {
-      CommitRecord commit = commit(revision, among, Integer.MAX_VALUE);
-      Stream<KeyRange> written =
-          commit.writes().stream().map(write -> KeyRange.single(write.key()));
-      return KeyRanges.of(Stream.concat(written, commit.deletedRanges().stream()).toList());
+      return fromLog.get();
     } catch (StoreException e) {
       if (e.code() != ErrorCode.REVISION_PRUNED) {
-        throw e;
+        throw snapshots.damage().note(e);
       }
-      return among;
     }
+    try {
+      return fromVersions.apply(new FlushedCommit(snapshots.scan().tables(), revision.value()));
+    } catch (StoreException e) {
+      throw snapshots.damage().note(e);
+    }
+  }
+
+  private CommitRecord describe(FlushedCommit commit, KeyRanges shown, int maxWrites) {
+    long revision = commit.revision();
+    // First: prune removes an author and a time only after the versions of their commit.
+    Attribution attribution = snapshots.reader().attributionOf(revision);
+    Instant time = snapshots.times().timeOf(revision);
+    FlushedCommit.Keys keys = commit.keysAmong(shown);
+    List<KeyWrite> writes;
+    try (var stored = new StoredVersions(commit.tables(), KeyRange.ALL)) {
+      writes =
+          keys.first().stream()
+              .filter(write -> stored.contains(write.key(), revision))
+              .limit(maxWrites + 1L)
+              .toList();
+    }
+    KeyRanges missing =
+        writes.isEmpty()
+            ? keysOf(keys, revision, shown).intersection(prunedBy(revision))
+            : KeyRanges.NONE;
+    if (!missing.isEmpty()) {
+      throw snapshots.registry().pruned(revision, missing);
+    }
+    return new CommitRecord(
+        new Revision(revision),
+        time,
+        null,
+        null,
+        writes.isEmpty() && !shown.cover(KeyRange.ALL) ? null : attribution,
+        List.of(),
+        writes.stream().limit(maxWrites).toList(),
+        writes.size() > maxWrites || keys.rest() != null);
+  }
+
+  /**
+   * Returns the keys of {@code among} that the commit of {@code revision} may have changed. If the
+   * commit has left the log and some of its keys are forgotten, these include all keys that are
+   * pruned at that commit. Throws NOT_FOUND, REVISION_IN_FUTURE and REVISION_LOST as {@link
+   * #commit} does.
+   */
+  public KeyRanges keysOf(Revision revision, KeyRanges among) {
+    return read(
+        revision,
+        () -> {
+          CommitRecord commit = describe(revision, among, Integer.MAX_VALUE);
+          return keysOf(commit.writes(), commit.deletedRanges());
+        },
+        flushed -> keysOf(flushed.keysAmong(among), revision.value(), among));
+  }
+
+  private KeyRanges keysOf(FlushedCommit.Keys found, long revision, KeyRanges among) {
+    KeyRanges known = keysOf(found.first(), Stream.ofNullable(found.rest()).toList());
+    return (found.isComplete() ? known : known.union(prunedBy(revision))).intersection(among);
+  }
+
+  private static KeyRanges keysOf(List<KeyWrite> writes, List<KeyRange> ranges) {
+    return KeyRanges.of(
+        Stream.concat(writes.stream().map(write -> KeyRange.single(write.key())), ranges.stream())
+            .toList());
+  }
+
+  /** Returns the keys that may have lost a version of this revision. */
+  private KeyRanges prunedBy(long revision) {
+    return snapshots.registry().safePoints().byKey().keysWhere(safePoint -> safePoint >= revision);
   }
 
   /** Whether a commit that changed keys also added or acknowledged jobs. Does not need the log. */
@@ -191,13 +233,6 @@ public final class CommitReader {
     return recent == null
         ? new KeyCountTable(snapshots.scan().tables().storage()).hasJobs(revision.value())
         : !recent.coordinationRows().isEmpty();
-  }
-
-  private boolean hasVersion(Key key, Revision revision) {
-    try (Snapshot newest = snapshots.newest()) {
-      return newest.historyBefore(revision.value() + 1, key, 1, 1).stream()
-          .anyMatch(version -> version.revision().equals(revision));
-    }
   }
 
   private CommitRecord describe(Revision revision, KeyRanges shown, int maxWrites) {
@@ -223,8 +258,7 @@ public final class CommitReader {
         isHidden ? null : commit.attribution(),
         deletedRanges,
         writes.stream().limit(maxWrites).toList(),
-        writes.size() > maxWrites,
-        false);
+        writes.size() > maxWrites);
   }
 
   private Commit logged(Revision revision) {

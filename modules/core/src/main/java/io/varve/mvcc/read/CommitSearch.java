@@ -97,7 +97,8 @@ final class CommitSearch {
         .newestFirst()
         .headMap(rest)
         .forEach((revision, writes) -> commits.add(describe(revision, writes)));
-    return new LogPage(commits, rest == 0 ? null : new Revision(rest + 1));
+    return new LogPage(
+        commits, rest == 0 ? null : new Revision(rest + 1), snapshots.registry().oldestOf(keys));
   }
 
   private boolean isDone() {

@@ -12,10 +12,14 @@ import io.varve.model.StoreException;
 import io.varve.model.history.Change;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
+import io.varve.mvcc.index.IndexReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,39 +42,88 @@ final class HistoryReplay {
   private static final int KEYS_PER_PAGE = 1000;
   private static final int VERSIONS_PER_PAGE = 16;
   private static final int PAGE_BYTES = 64 << 10;
+  private static final int MAX_COMMITS = 4096;
+
+  /** A commit cannot be split, so it may take this many times the heap of a batch. */
+  private static final int SINGLE_COMMIT_FACTOR = 4;
 
   private final SnapshotManager snapshots;
   private final KeyRange range;
   private final long after;
   private final NavigableMap<Long, Commit> commits = new TreeMap<>();
+  private final long maxBytes;
   private long bytesLeft;
 
-  /** Prepares to read the changes above {@code after}, unless they exceed {@code maxBytes}. */
+  /** Prepares to read the changes above {@code after}, in a batch of about {@code maxBytes}. */
   HistoryReplay(SnapshotManager snapshots, KeyRange range, long after, long maxBytes) {
     this.snapshots = snapshots;
     this.range = range;
     this.after = after;
-    this.bytesLeft = maxBytes;
+    this.maxBytes = maxBytes;
   }
 
   /**
-   * Returns all changes up to {@code base} at least; returns null if the changes are too large or
-   * may be incomplete.
+   * Returns the first changes, or all up to {@code base}; returns null if the first commit is too
+   * large, or if changes may be missing.
    */
   CommitReader.@Nullable Batch readUpTo(long base) {
-    long upTo = Math.max(base, safePoint());
-    try (Snapshot end = snapshots.at(new Revision(upTo))) {
-      if (isUntouchedKey(end)) {
-        return new CommitReader.Batch(List.of(), upTo);
+    long safePoint = safePoint();
+    try {
+      if (safePoint <= after) {
+        return firstChanges(base);
       }
-      boolean isComplete = safePoint() <= after && addChanges(end) && safePoint() <= after;
-      return isComplete ? new CommitReader.Batch(List.copyOf(commits.values()), upTo) : null;
+      try (Snapshot end = snapshots.at(new Revision(Math.max(base, safePoint)))) {
+        return isUntouchedKey(end)
+            ? new CommitReader.Batch(List.of(), end.revision().value())
+            : null;
+      }
     } catch (StoreException e) {
       if (e.code() != ErrorCode.REVISION_PRUNED && e.code() != ErrorCode.REVISION_LOST) {
         throw e;
       }
-      return safePoint() > upTo && commits.isEmpty() ? readUpTo(base) : null; // prune overtook it
+      return safePoint() > safePoint ? readUpTo(base) : null; // prune overtook it
     }
+  }
+
+  private CommitReader.@Nullable Batch firstChanges(long base) {
+    List<Long> ends = maxBytes == 0 ? List.of(base) : firstCommitsAnd(base);
+    for (int count = ends.size(); count > 0; count /= 2) {
+      commits.clear();
+      bytesLeft = count == 1 ? SINGLE_COMMIT_FACTOR * maxBytes : maxBytes;
+      try (Snapshot end = snapshots.at(new Revision(ends.get(count - 1)))) {
+        if (addChanges(end)) {
+          return safePoint() <= after
+              ? new CommitReader.Batch(List.copyOf(commits.values()), end.revision().value())
+              : readUpTo(base);
+        }
+      }
+    }
+    return null;
+  }
+
+  /** Returns the first revisions at which a batch may end, by the change index. */
+  private List<Long> firstCommitsAnd(long base) {
+    NavigableSet<Long> ends = new TreeSet<>(Set.of(base));
+    try (IndexReader index = IndexReader.open(snapshots.scan().tables().storage())) {
+      for (long run = index.runAfter(after);
+          run != 0;
+          run = run < ends.last() ? index.runAfter(run) : 0) {
+        index.visit(
+            run,
+            range,
+            entry -> {
+              long revision = entry.revision();
+              if (revision > after
+                  && revision < ends.last()
+                  && ends.add(revision)
+                  && ends.size() > MAX_COMMITS) {
+                ends.removeLast();
+              }
+              return true;
+            });
+      }
+    }
+    return List.copyOf(ends);
   }
 
   private long safePoint() {
@@ -126,7 +179,7 @@ final class HistoryReplay {
     Commit commit =
         new Commit(
             revision,
-            revision - 1,
+            snapshots.revisionBefore(revision),
             version.time().toEpochMilli(),
             null,
             null,

@@ -108,10 +108,16 @@ public final class Snapshot implements AutoCloseable {
 
   /** Throws {@code REVISION_PRUNED} unless all of {@code range} can be read. */
   public void requireExact(KeyRange range) {
-    try {
-      lease.requireExact(range);
-    } catch (StoreException e) {
-      throw asRequested(e);
+    if (!lease.isComplete() && !exactKeys().cover(range)) {
+      requireExact(KeyRanges.of(range));
+    }
+  }
+
+  /** Throws {@code REVISION_PRUNED}, which names the missing keys, unless all keys can be read. */
+  public void requireExact(KeyRanges keys) {
+    KeyRanges missing = keys.minus(exactKeys());
+    if (!missing.isEmpty()) {
+      throw asRequested(snapshots.registry().pruned(lease.revision(), missing), missing);
     }
   }
 
@@ -119,10 +125,10 @@ public final class Snapshot implements AutoCloseable {
    * Rewrites the error for a pruned revision in terms of times, if this snapshot was requested by
    * time.
    */
-  private StoreException asRequested(StoreException pruned) {
+  private StoreException asRequested(StoreException pruned, KeyRanges missing) {
     return time != null && pruned.context().get("oldestRevision") instanceof Long oldest
         ? HistoryErrors.timePruned(
-            time, read(() -> snapshots.times().timeOf(oldest)), new Revision(oldest))
+            time, missing, read(() -> snapshots.times().timeOf(oldest)), new Revision(oldest))
         : pruned;
   }
 
@@ -143,7 +149,7 @@ public final class Snapshot implements AutoCloseable {
     try {
       var _ = lease.requireAnyExact();
     } catch (StoreException e) {
-      throw asRequested(e);
+      throw asRequested(e, KeyRanges.ALL);
     }
     return this;
   }
@@ -279,6 +285,14 @@ public final class Snapshot implements AutoCloseable {
         () ->
             new CommitSearch(snapshots, keys, Math.min(lease.revision(), before - 1), limit)
                 .page());
+  }
+
+  /**
+   * Returns a page like {@link #log}, without the commits that only extended expiries of these
+   * keys.
+   */
+  public LogPage logWithoutRenewals(KeyRanges keys, long before, int limit) {
+    return new RenewalFilter(this, snapshots.registry()).page(keys, before, limit);
   }
 
   /** Up to {@code limit} versions of {@code key} at or below this revision, newest first. */

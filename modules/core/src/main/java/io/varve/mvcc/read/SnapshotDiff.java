@@ -51,6 +51,27 @@ public final class SnapshotDiff {
     from.requireExact(range);
   }
 
+  /** Throws REVISION_PRUNED unless these keys can be read in both states. */
+  public void requireExact(KeyRanges keys) {
+    from.requireExact(keys);
+    to.requireExact(keys);
+  }
+
+  /** Compares like {@link #page}, but skips the keys that are pruned in either state. */
+  public DiffPage retainedPage(KeyRange range, int limit, long maxBytes) {
+    List<KeyRange> retained = exactKeys().within(range);
+    for (int i = 0; i < retained.size(); i++) {
+      DiffPage page = page(retained.get(i), limit, maxBytes);
+      if (page.rest() != null || !page.differences().isEmpty()) {
+        KeyRange next =
+            page.rest() == null && i + 1 < retained.size() ? retained.get(i + 1) : page.rest();
+        return new DiffPage(
+            page.differences(), next == null ? null : new KeyRange(next.start(), range.end()));
+      }
+    }
+    return new DiffPage(List.of(), null);
+  }
+
   /**
    * Compares the first {@code limit} keys of {@code range} that were written in between, and stops
    * early once it has read {@code maxBytes}. Throws REVISION_PRUNED unless the range can be read in

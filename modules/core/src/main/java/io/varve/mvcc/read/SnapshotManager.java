@@ -154,11 +154,15 @@ public final class SnapshotManager {
    * restore are skipped.
    */
   Snapshot before(long revision) {
+    return at(new Revision(revisionBefore(revision)));
+  }
+
+  long revisionBefore(long revision) {
     long previous = revision - 1;
     for (LostRevisions range : lost.ranges().reversed()) {
       previous = range.contains(previous) ? range.above().value() : previous;
     }
-    return at(new Revision(previous));
+    return previous;
   }
 
   private SnapshotRegistry.Lease registerAt(Revision revision) {

@@ -1,11 +1,14 @@
 package io.varve.mvcc.read;
 
+import io.varve.model.HistoryErrors;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.model.history.SafePoints;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,6 +55,7 @@ public final class SnapshotRegistry {
   /** One reader's hold on a revision. Thread-safe; releasing twice is harmless. */
   public final class Lease implements AutoCloseable {
     private final long revision;
+    private final boolean isTag;
     private final long sinceNanos = lastLookNanos;
 
     /** Null until the lease is confirmed. */
@@ -59,8 +63,9 @@ public final class SnapshotRegistry {
 
     private volatile boolean retentionOnly;
 
-    private Lease(long revision) {
+    private Lease(long revision, boolean isTag) {
       this.revision = revision;
+      this.isTag = isTag;
     }
 
     public long revision() {
@@ -77,17 +82,11 @@ public final class SnapshotRegistry {
       return exactKeys().equals(KeyRanges.ALL);
     }
 
-    /** Throws {@code REVISION_PRUNED} unless all of {@code range} can be read. */
-    void requireExact(KeyRange range) {
-      if (!isComplete() && !exactKeys().cover(range)) {
-        throw pruned(revision, safePoints().highest(range));
-      }
-    }
-
     /** Returns this lease. Throws {@code REVISION_PRUNED} if no key can be read. */
     Lease requireAnyExact() {
       if (exactKeys().isEmpty()) {
-        throw pruned(revision, safePoints().lowest(KeyRange.ALL));
+        throw StoreErrors.revisionPruned(
+            new Revision(revision), new Revision(safePoints().lowest(KeyRange.ALL)));
       }
       return this;
     }
@@ -120,8 +119,8 @@ public final class SnapshotRegistry {
    *
    * @param mayShare whether the reader may also read versions that other leases have retained
    */
-  Lease tryRegister(long revision, boolean mayShare) {
-    Lease lease = new Lease(revision);
+  public Lease tryRegister(long revision, boolean mayShare) {
+    Lease lease = new Lease(revision, false);
     leases.add(lease);
     KeyRanges exact = KeyRanges.NONE;
     try {
@@ -141,13 +140,20 @@ public final class SnapshotRegistry {
    * after a read covers the whole read.
    */
   void requireReadable(Revision revision, KeyRange range) {
-    if (!exactAt(revision.value(), true).cover(range)) {
-      throw pruned(revision.value(), safePoints().highest(range));
+    KeyRanges exact = exactAt(revision.value(), true);
+    if (!exact.cover(range)) {
+      throw pruned(revision.value(), KeyRanges.of(range).minus(exact));
     }
   }
 
-  private static StoreException pruned(long revision, long oldest) {
-    return StoreErrors.revisionPruned(new Revision(revision), new Revision(oldest));
+  /** Returns the error for a read of keys that are missing at a revision. */
+  StoreException pruned(long revision, KeyRanges missing) {
+    return HistoryErrors.pruned(new Revision(revision), missing, oldestOf(missing));
+  }
+
+  /** Returns the oldest revision at which all of these keys can be read without a hold. */
+  Revision oldestOf(KeyRanges keys) {
+    return new Revision(keys.ranges().stream().mapToLong(safePoints()::highest).max().orElse(0));
   }
 
   /**
@@ -155,8 +161,8 @@ public final class SnapshotRegistry {
    * registered for these keys during every period in which versions could be pruned. The returned
    * lease only retains versions, and must not be used for a commit.
    */
-  public Lease resume(long revision, KeyRanges exactKeys) {
-    Lease lease = new Lease(revision);
+  public synchronized Lease resume(long revision, KeyRanges exactKeys, boolean isTag) {
+    Lease lease = new Lease(revision, isTag);
     lease.retentionOnly = true;
     lease.exactKeys = exactKeys;
     leases.add(lease);
@@ -169,27 +175,31 @@ public final class SnapshotRegistry {
       return KeyRanges.ALL;
     }
     KeyRanges exact = now.safePoints.exactAt(revision);
-    HeldRevisions.Held nearest = mayShare ? nearestConfirmed(revision) : null;
-    boolean isShared =
-        nearest != null
-            && (nearest.revision() == revision || sameKeys.at(nearest.revision(), revision));
-    return nearest != null && isShared ? exact.union(nearest.keys()) : exact;
+    if (!mayShare) {
+      return exact;
+    }
+    HeldRevisions confirmed = confirmedUpTo(revision);
+    long nearest =
+        confirmed.all().stream()
+            .filter(held -> !held.isTag())
+            .mapToLong(HeldRevisions.Held::revision)
+            .max()
+            .orElse(revision);
+    exact = exact.union(confirmed.keysAt(revision));
+    return nearest < revision && sameKeys.at(nearest, revision)
+        ? exact.union(confirmed.keysAt(nearest))
+        : exact;
   }
 
-  private synchronized HeldRevisions.@Nullable Held nearestConfirmed(long revision) {
-    HeldRevisions.Held nearest = null;
+  private synchronized HeldRevisions confirmedUpTo(long revision) {
+    List<HeldRevisions.Held> confirmed = new ArrayList<>();
     for (Lease lease : leases) {
       KeyRanges keys = lease.exactKeys;
-      if (keys == null || keys.isEmpty() || lease.revision > revision) {
-        continue;
-      }
-      if (nearest == null || lease.revision > nearest.revision()) {
-        nearest = new HeldRevisions.Held(lease.revision, keys);
-      } else if (lease.revision == nearest.revision()) {
-        nearest = new HeldRevisions.Held(lease.revision, keys.union(nearest.keys()));
+      if (keys != null && !keys.isEmpty() && lease.revision <= revision) {
+        confirmed.add(new HeldRevisions.Held(lease.revision, keys, lease.isTag));
       }
     }
-    return nearest;
+    return new HeldRevisions(confirmed);
   }
 
   public SafePoints safePoints() {
@@ -215,13 +225,16 @@ public final class SnapshotRegistry {
   public synchronized HeldRevisions held() {
     return new HeldRevisions(
         leases.stream()
-            .map(lease -> new HeldRevisions.Held(lease.revision, lease.exactKeys()))
+            .map(lease -> new HeldRevisions.Held(lease.revision, lease.exactKeys(), lease.isTag))
             .toList());
   }
 
-  /** The smallest registered revision, or {@code otherwise} if there is none. */
+  /** The smallest registered revision apart from tags, or {@code otherwise} if there is none. */
   public long oldest(long otherwise) {
-    return leases.stream().mapToLong(Lease::revision).reduce(otherwise, Math::min);
+    return leases.stream()
+        .filter(lease -> !lease.isTag)
+        .mapToLong(Lease::revision)
+        .reduce(otherwise, Math::min);
   }
 
   /**
@@ -253,7 +266,8 @@ public final class SnapshotRegistry {
     return oldest;
   }
 
+  /** The number of leases apart from tags. */
   public int size() {
-    return leases.size();
+    return (int) leases.stream().filter(lease -> !lease.isTag).count();
   }
 }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * hold/ id, 16 hexadecimal digits   | revision, 8 bytes | made at, 8 | ends at, 8
- *                                     | flags, 1 | keys of RetentionCodec | label, UTF-8 |
- * flags: 01 the label is there, 02 the keys are there
+ *                                     | flags, 1 | keys and tag of RetentionCodec | label, UTF-8 |
+ * flags: 01 the label is there, 02 the keys are there, 04 the tag is there
  * </pre>
  */
 public final class HoldCodec {
@@ -30,6 +30,7 @@ public final class HoldCodec {
   private static final int HEAD_BYTES = 3 * Long.BYTES + 1;
   private static final int LABEL = 1;
   private static final int PARTIAL = 2;
+  private static final int TAG = 4;
   private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
 
   private HoldCodec() {}
@@ -42,13 +43,17 @@ public final class HoldCodec {
   static StorageBatch put(StorageBatch rows, Hold hold) {
     String label = hold.label();
     byte[] text = label == null ? new byte[0] : label.getBytes(StandardCharsets.UTF_8);
-    byte[] keys = RetentionCodec.encodeKeys(hold);
+    byte[] keys = RetentionCodec.encodeKeysAndTag(hold);
     ByteBuffer row =
         ByteBuffer.allocate(HEAD_BYTES + keys.length + text.length)
             .putLong(hold.revision().value())
             .putLong(hold.createdAt().toEpochMilli())
             .putLong(hold.expiresAt().toEpochMilli())
-            .put((byte) ((label == null ? 0 : LABEL) | (hold.isPartial() ? PARTIAL : 0)))
+            .put(
+                (byte)
+                    ((label == null ? 0 : LABEL)
+                        | (hold.isPartial() ? PARTIAL : 0)
+                        | (hold.isTag() ? TAG : 0)))
             .put(keys)
             .put(text);
     return rows.put(ColumnFamily.META, key(hold.id()), row.array());
@@ -68,8 +73,10 @@ public final class HoldCodec {
       Instant expiresAt = Instant.ofEpochMilli(fields.getLong());
       int flags = fields.get();
       KeyRanges keys = (flags & PARTIAL) == 0 ? KeyRanges.ALL : RetentionCodec.decodeKeys(fields);
+      Hold.Tag tag = (flags & TAG) == 0 ? null : RetentionCodec.decodeTag(fields);
       String text = StandardCharsets.UTF_8.decode(fields).toString();
-      return new Hold(id, revision, keys, (flags & LABEL) == 0 ? null : text, createdAt, expiresAt);
+      return new Hold(
+          id, revision, keys, (flags & LABEL) == 0 ? null : text, createdAt, expiresAt, tag);
     } catch (IllegalArgumentException e) {
       throw damaged(e);
     }

@@ -55,15 +55,19 @@ public final class LostRevisionTable {
   }
 
   public void load() {
-    List<Loss> found = new ArrayList<>();
+    losses = rangesIn(storage).stream().map(this::read).toList();
+  }
+
+  static List<LostRevisions> rangesIn(StorageService storage) {
+    List<LostRevisions> found = new ArrayList<>();
     try (StorageIterator rows = storage.iterate(ColumnFamily.META, PREFIX)) {
       for (rows.seek(PREFIX); StoreMeta.hasPrefix(rows, PREFIX); rows.next()) {
         Revision above = StoreMeta.revision("lost", StoreMeta.numberAfter(PREFIX, rows.key()));
         long upTo = StoreMeta.fields("lost", rows.value(), Long.BYTES).getLong();
-        found.add(read(new LostRevisions(above, StoreMeta.revision("lost", upTo))));
+        found.add(new LostRevisions(above, StoreMeta.revision("lost", upTo)));
       }
     }
-    losses = List.copyOf(found);
+    return found;
   }
 
   private Loss read(LostRevisions range) {

@@ -34,7 +34,7 @@ public final class StoreFormat {
   /** The version that adds the field for the account of an idempotency record. */
   public static final int ACCOUNTS = 9;
 
-  /** The version that adds the rows of locks and queues. */
+  /** The version that adds tags, and the rows of locks and queues. */
   public static final int COORDINATION = 10;
 
   /** The version of a new store, and the newest version that this program reads. */
@@ -93,6 +93,10 @@ public final class StoreFormat {
       raiseForHistory();
     } else if (change instanceof LogRecord.ErasureOrder) {
       raiseTo(ERASURES);
+    } else if (change instanceof LogRecord.HoldChange held
+        && held.hold() != null
+        && held.hold().isTag()) {
+      raiseTo(COORDINATION);
     }
   }
 

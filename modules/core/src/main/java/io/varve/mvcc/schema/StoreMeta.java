@@ -279,17 +279,12 @@ public record StoreMeta(StorageService storage) {
    */
   public void resetForRestore(
       StoreId id, LostRevisions gone, long sinceMs, Hold hold, @Nullable String replacedLog) {
-    StorageBatch rows = putLog(new StorageBatch(), LogRow.FIRST);
-    if (replacedLog == null) {
-      rows.delete(ColumnFamily.META, REPLACED_LOG_KEY);
-    } else {
-      put(rows, REPLACED_LOG_KEY, ascii(replacedLog));
-    }
+    StorageBatch rows = withoutLog(gone.upTo().value(), replacedLog);
     put(rows, LINEAGE_ID_KEY, ascii(lineageId().text()));
     put(rows, STORE_ID_KEY, ascii(id.text()));
     put(rows, RESTORED_KEY, longs(gone.above().value()));
     HoldCodec.put(rows, hold);
-    putCeiling(rows, new Ceiling(gone.upTo().value(), false));
+
     rows.delete(ColumnFamily.META, SECRET_KEY); // what it signed was of another store
     rows.delete(ColumnFamily.META, POSITION_KEY); // the members of the cluster have that one
     deleteOrders(rows);
@@ -298,6 +293,19 @@ public record StoreMeta(StorageService storage) {
     }
     new TimeIndex(storage).removeAbove(rows, gone.above().value());
     write(rows);
+  }
+
+  /** Notes that a restored store has no log yet, and continues above {@code ceiling}. */
+  public void resetLog(long ceiling, @Nullable String replacedLog) {
+    write(withoutLog(ceiling, replacedLog));
+  }
+
+  private static StorageBatch withoutLog(long ceiling, @Nullable String replacedLog) {
+    StorageBatch rows =
+        putCeiling(putLog(new StorageBatch(), LogRow.FIRST), new Ceiling(ceiling, false));
+    return replacedLog == null
+        ? rows.delete(ColumnFamily.META, REPLACED_LOG_KEY)
+        : put(rows, REPLACED_LOG_KEY, ascii(replacedLog));
   }
 
   /** Deletes the stored prune orders, because they were meant for the store that is replaced. */

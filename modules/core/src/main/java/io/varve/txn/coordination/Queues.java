@@ -168,14 +168,19 @@ public final class Queues {
         (draft, job) -> jobs.move(draft, job, JobState.READY, Job.Attempts.NONE));
   }
 
-  /** Removes all jobs of the queues whose names lie in a range, in several commits. */
-  public void purge(KeyRange names) {
+  /**
+   * Removes all jobs of the queues whose names lie in a range, in several commits. Returns their
+   * number.
+   */
+  public long purge(KeyRange names) {
+    long removed = 0;
     KeyRange rest = names;
     for (List<Status> next = list(rest, 1); !next.isEmpty(); next = list(rest, 1)) {
       ResourceName queue = next.getFirst().name;
-      var _ = forEach(queue, EnumSet.allOf(JobState.class), jobs::remove);
+      removed += forEach(queue, EnumSet.allOf(JobState.class), jobs::remove);
       rest = rest.after(queue.key(), false);
     }
+    return removed;
   }
 
   /** Visits each job once, in the order of ids, until a page is not full. Returns their number. */

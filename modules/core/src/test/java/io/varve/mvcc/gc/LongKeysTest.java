@@ -15,6 +15,7 @@ import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.index.ChangeIndex;
 import io.varve.mvcc.index.FirstKeys;
 import io.varve.mvcc.index.IndexReader;
+import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.Expiry;
 import io.varve.mvcc.schema.ExpiryTable;
@@ -97,7 +98,7 @@ final class LongKeysTest {
             keys(1, KEY_BYTES),
             PrunePlan.Position.START,
             task,
-            new long[0],
+            new HeldRevisions(List.of()),
             _ -> false,
             TemporaryKeys.NONE);
 
@@ -156,7 +157,8 @@ final class LongKeysTest {
         keys(KEYS, KEY_BYTES).stream().map(key -> new HeldKeyTable.HeldKey(1, key, 2)).toList();
     storage.write(HeldKeyTable.put(new StorageBatch(), held));
 
-    HeldKeyTable.Page page = new HeldKeyTable(storage).released(new long[0], _ -> true);
+    HeldKeyTable.Page page =
+        new HeldKeyTable(storage).released(new HeldRevisions(List.of()), _ -> true);
 
     assertThat(page.keys().size()).isEqualTo(KEYS_PER_STEP);
     assertThat(page.isFull()).isTrue();
@@ -167,7 +169,9 @@ final class LongKeysTest {
     List<Key> keys = keys(20, KEY_BYTES);
     flush(keys, 11);
     List<SnapshotRegistry.Lease> leases =
-        IntStream.rangeClosed(2, 11).mapToObj(at -> snapshots.resume(at, KeyRanges.ALL)).toList();
+        IntStream.rangeClosed(2, 11)
+            .mapToObj(at -> snapshots.resume(at, KeyRanges.ALL, false))
+            .toList();
     var pruner = new VersionPruner(storage, index, step());
     var run = new PruneRun(Duration.ofHours(1), () -> {}, () -> 0);
 
@@ -250,7 +254,7 @@ final class LongKeysTest {
   }
 
   private List<HeldKeyTable.HeldKey> heldKeys() {
-    return new HeldKeyTable(storage).released(new long[0], _ -> true).keys();
+    return new HeldKeyTable(storage).released(new HeldRevisions(List.of()), _ -> true).keys();
   }
 
   private int pendingRows() {

@@ -101,7 +101,11 @@ final class PruneStepTest {
     write(keys(KEYS), 1, 3, Value.of("v"));
 
     var _ =
-        prune(keys(KEYS), NEWEST, Long.MAX_VALUE, once(() -> snapshots.resume(1, KeyRanges.ALL)));
+        prune(
+            keys(KEYS),
+            NEWEST,
+            Long.MAX_VALUE,
+            once(() -> snapshots.resume(1, KeyRanges.ALL, false)));
 
     assertThat(revisions()).hasSize(2 * KEYS).containsOnly(1L, 3L);
   }

@@ -8,6 +8,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
+import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.history.SafePoints;
@@ -170,7 +171,7 @@ final class SnapshotRegistryTest {
   void oldestReader_leavesOutWhatOnlyKeeps() {
     assertThat(registry.oldestReader()).isEqualTo(Long.MAX_VALUE);
     registry.register(5).retentionOnly();
-    var _ = registry.resume(6, KeyRanges.ALL);
+    var _ = registry.resume(6, KeyRanges.ALL, false);
     assertThat(registry.oldestReader()).isEqualTo(Long.MAX_VALUE);
     var _ = registry.register(7);
 
@@ -181,7 +182,7 @@ final class SnapshotRegistryTest {
   @Test
   void resume_belowTheSafePoint() {
     raise(9);
-    SnapshotRegistry.Lease kept = registry.resume(5, KeyRanges.ALL);
+    SnapshotRegistry.Lease kept = registry.resume(5, KeyRanges.ALL, false);
 
     registry.register(5).close();
     StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> registry.register(6));
@@ -230,15 +231,18 @@ final class SnapshotRegistryTest {
     assertThat(held.in(config)).containsExactly(5);
     assertThat(held.in(sessions)).isEmpty();
     for (SnapshotRegistry.Lease lease : List.of(first, registry.register(5))) {
-      lease.requireExact(config);
+      assertThat(lease.exactKeys().cover(config)).isTrue();
       assertThat(
-              StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> lease.requireExact(sessions))
+              StoreFailure.expect(
+                      ErrorCode.REVISION_PRUNED,
+                      () -> registry.requireReadable(new Revision(lease.revision()), sessions))
                   .context())
           .containsEntry("oldestRevision", 9L);
     }
     assertThat(
             StoreFailure.expect(
-                    ErrorCode.REVISION_PRUNED, () -> registry.register(6).requireExact(config))
+                    ErrorCode.REVISION_PRUNED,
+                    () -> registry.requireReadable(new Revision(6), config))
                 .context())
         .containsEntry("oldestRevision", 7L);
   }

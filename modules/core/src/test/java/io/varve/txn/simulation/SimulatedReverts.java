@@ -7,6 +7,7 @@ import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.Value;
 import io.varve.model.history.DiffPage;
@@ -117,7 +118,10 @@ final class SimulatedReverts {
             : -1;
     var request =
         new RevertRequest.ToState(
-            range, at(target), guard < 0 ? null : new Revision(guard), random.nextInt(4) == 0);
+            range,
+            at(target),
+            guard < 0 ? null : new Revision(guard),
+            new RevertRequest.Options(random.nextInt(4) == 0, false, false));
     sim.note(request);
     List<Write> writes = writes(range, target);
     ErrorCode refusal = refusal(request, target, writes);
@@ -224,7 +228,8 @@ final class SimulatedReverts {
         leftAlone,
         bytes,
         writes.size() > Simulation.MAX_OPERATIONS || bytes > Simulation.MAX_TRANSACTION_BYTES,
-        writes.stream().map(Write::key).limit(20).toList());
+        writes.stream().map(Write::key).limit(20).toList(),
+        KeyRanges.NONE);
   }
 
   /** Every commit with a version that must be retained is counted, and none of another range. */

@@ -40,6 +40,11 @@ public final class HeapMeter {
     usedBytes -= ofEntry(entry.getSerializedSize());
   }
 
+  /** Whether a response that may end early should do so, to leave heap for other requests. */
+  boolean isPageFull() {
+    return usedBytes > maxBytes / 4;
+  }
+
   /** Counts the change of a key. Throws {@link EtcdError#REQUEST_TOO_LARGE}. */
   void addChange(ByteString key) {
     add(ofEntry(2 * key.size()), EtcdError.REQUEST_TOO_LARGE);

@@ -114,7 +114,7 @@ public final class Keyspace {
     context.caller().requireRead(KeyInterval.of(request.getKey(), request.getRangeEnd()));
     try (RowSnapshot snapshot = store.snapshot()) {
       return execution(snapshot, context)
-          .range(request)
+          .range(request, false)
           .setHeader(context.header(snapshot.revision()))
           .build();
     }

@@ -1,5 +1,6 @@
 package io.varve.etcd.kv;
 
+import com.google.protobuf.ByteString;
 import io.varve.etcd.api.KeyValue;
 import io.varve.etcd.api.RangeRequest;
 import io.varve.etcd.api.RangeResponse;
@@ -9,17 +10,33 @@ import java.util.PriorityQueue;
 
 /** Executes one range request by filtering, sorting and then limiting the keys. Used once. */
 final class RangeQuery {
+  private static final ByteString KUBERNETES = ByteString.copyFromUtf8("/registry/");
+  private static final ByteString AFTER_KUBERNETES = ByteString.copyFromUtf8("/registry0");
+
   private final RangeRequest request;
   private final KeyInterval keys;
   private final long limit;
   private final HeapMeter heap;
+
+  /**
+   * Whether a large page may have fewer keys than its limit. kube-apiserver then continues by
+   * {@code more}, but other clients may take a short page for the last.
+   */
+  private final boolean mayEndEarly;
+
   private final RangeResponse.Builder response = RangeResponse.newBuilder();
 
-  RangeQuery(RangeRequest request, HeapMeter heap) {
+  RangeQuery(RangeRequest request, HeapMeter heap, boolean isInTxn) {
     this.request = request;
     this.keys = KeyInterval.of(request.getKey(), request.getRangeEnd());
     this.limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
     this.heap = heap;
+    this.mayEndEarly =
+        !isInTxn
+            && request.getLimit() > 0
+            && keys.start().startsWith(KUBERNETES)
+            && keys.end() != null
+            && KeyInterval.ORDER.compare(keys.end(), AFTER_KUBERNETES) <= 0;
   }
 
   /** Returns the response without its header. */
@@ -44,7 +61,8 @@ final class RangeQuery {
     if (!matches(entry)) {
       return true;
     }
-    if (response.getKvsCount() == limit) {
+    if (response.getKvsCount() == limit
+        || (mayEndEarly && response.getKvsCount() > 0 && heap.isPageFull())) {
       return false;
     }
     KeyValue shown = shown(entry);

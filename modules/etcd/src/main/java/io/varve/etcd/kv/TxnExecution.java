@@ -107,17 +107,19 @@ final class TxnExecution {
   private void checkRange(RequestOp operation) {
     long revision = operation.getRequestRange().getRevision();
     if (revision > 0) {
-      requireReadable(revision);
+      requireReadable(operation.getRequestRange());
     } else if (revision < 0 && revision < snapshot.compactedRevision()) {
       throw EtcdError.COMPACTED.exception();
     }
   }
 
-  private void requireReadable(long revision) {
+  private void requireReadable(RangeRequest range) {
+    long revision = range.getRevision();
     if (revision > snapshot.revision()) {
       throw EtcdError.FUTURE_REVISION.exception();
     }
-    if (revision < snapshot.revision() && revision < store.floor()) {
+    if (revision < snapshot.revision()
+        && revision < store.floor(KeyInterval.of(range.getKey(), range.getRangeEnd()))) {
       throw EtcdError.COMPACTED.exception();
     }
   }
@@ -129,7 +131,7 @@ final class TxnExecution {
       ResponseOp.Builder result = ResponseOp.newBuilder();
       switch (operation.getRequestCase()) {
         case REQUEST_RANGE ->
-            result.setResponseRange(range(operation.getRequestRange()).setHeader(header()));
+            result.setResponseRange(range(operation.getRequestRange(), true).setHeader(header()));
         case REQUEST_PUT ->
             result.setResponsePut(put(operation.getRequestPut()).setHeader(header()));
         case REQUEST_DELETE_RANGE ->
@@ -150,8 +152,8 @@ final class TxnExecution {
     return ResponseHeader.newBuilder().setRevision(view.revision()).build();
   }
 
-  RangeResponse.Builder range(RangeRequest request) {
-    RangeQuery query = new RangeQuery(request, context.heap());
+  RangeResponse.Builder range(RangeRequest request, boolean isInTxn) {
+    RangeQuery query = new RangeQuery(request, context.heap(), isInTxn);
     long revision = request.getRevision();
     if (revision <= 0) {
       return query.run(view, counts);
@@ -159,7 +161,7 @@ final class TxnExecution {
     if (revision == snapshot.revision()) {
       return query.run(new View(snapshot, context::requireLive), counts);
     }
-    requireReadable(revision);
+    requireReadable(request);
     try (RowSnapshot earlier = store.snapshotAt(revision)) {
       return query.run(new View(earlier, context::requireLive), counts);
     }

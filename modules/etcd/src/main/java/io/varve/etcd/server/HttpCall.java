@@ -19,6 +19,12 @@ public interface HttpCall {
 
   @Nullable String header(String name);
 
+  /** Returns the header with the token. etcd's gateway passes either of two on to gRPC. */
+  default @Nullable String tokenHeader() {
+    String token = header("Grpc-Metadata-Token");
+    return token == null || token.isEmpty() ? header("Authorization") : token;
+  }
+
   Credentials credentials();
 
   /** Records the caller of the connection; null if the credentials were refused. */

@@ -66,7 +66,7 @@ final class NettyHttpCall implements HttpCall {
 
   @Override
   public Credentials credentials() {
-    return client.credentials(request.headers().get(HttpHeaderNames.AUTHORIZATION));
+    return client.credentials(tokenHeader());
   }
 
   @Override

@@ -35,6 +35,10 @@ public final class RowLayout {
   private static final String MEDIA_TYPE = TemporaryKeys.ETCD_MEDIA_TYPE;
   private static final ByteString LEASES = ByteString.copyFromUtf8("l/");
   private static final ByteString ATTACHMENTS = ByteString.copyFromUtf8("a/");
+
+  /** Operators expect that the old versions of these end, as they do by compaction in etcd. */
+  private static final ByteString SECRETS = ByteString.copyFromUtf8("k//registry/secrets/");
+
   private static final int ID_DIGITS = 16;
   private static final Pattern LEASE_ID = Pattern.compile("[0-9a-f]{16}");
   private static final Pattern TTL = Pattern.compile("[0-9]{1,10}");
@@ -76,7 +80,7 @@ public final class RowLayout {
   public static TemporaryKeys temporaryRows(Key prefix) {
     return new TemporaryKeys(
         KeyRanges.of(
-            Stream.of(LEASES, ATTACHMENTS)
+            Stream.of(LEASES, ATTACHMENTS, SECRETS)
                 .map(rows -> KeyRange.prefix(Key.wrap(concat(prefix.array(), rows))))
                 .toList()));
   }
@@ -119,8 +123,9 @@ public final class RowLayout {
     return Key.wrap(concat(keys, key));
   }
 
-  boolean isRowOfKey(Key row) {
-    return allKeys.contains(row);
+  /** Returns the rows that are not those of keys. */
+  KeyRanges bookkeeping() {
+    return KeyRanges.of(all).minus(KeyRanges.of(allKeys));
   }
 
   /**

@@ -4,6 +4,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.varve.etcd.api.KeyValue;
 import io.varve.model.Entry;
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
@@ -11,6 +13,7 @@ import io.varve.model.history.TemporaryKeys;
 import io.varve.model.ownership.RevertRule;
 import java.util.Arrays;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,8 +43,13 @@ public record RowRevertRule(RowLayout layout) implements RevertRule {
   }
 
   @Override
-  public boolean isData(Key key) {
-    return layout.isRowOfKey(key);
+  public KeyRanges bookkeeping() {
+    return layout.bookkeeping();
+  }
+
+  @Override
+  public SafetyCheck newSafetyCheck(Function<KeyRange, Stream<Entry>> current) {
+    return new KubernetesSafetyCheck(layout, current);
   }
 
   @Override

@@ -56,17 +56,14 @@ public final class SessionStore {
     }
   }
 
-  /** Returns the oldest revision that can be read because it is neither compacted nor pruned. */
-  public long floor() {
-    return Math.max(compacted(), store.retention().safePoints().highest(layout.all()));
+  /** Returns the oldest revision at which these keys are neither compacted nor pruned. */
+  public long floor(KeyInterval keys) {
+    return Math.max(compacted(), store.retention().safePoints().highest(layout.rowsOf(keys)));
   }
 
-  /**
-   * Returns the oldest revision at which a watch of any keys can start. Most watches can start
-   * earlier.
-   */
-  public long watchFloor() {
-    return Math.max(floor(), logBase() + 1);
+  /** Returns the oldest revision at which a watch of these keys can certainly start. */
+  public long watchFloor(KeyInterval keys) {
+    return Math.max(floor(keys), logBase() + 1);
   }
 
   private long logBase() {

@@ -7,6 +7,7 @@ import io.varve.etcd.api.WatchCreateRequest;
 import io.varve.etcd.api.WatchResponse;
 import io.varve.etcd.model.EtcdError;
 import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.model.KeyInterval;
 import io.varve.etcd.store.RowSubscription;
 import io.varve.etcd.store.SessionStore;
 import java.util.ArrayList;
@@ -74,7 +75,7 @@ record EventFilter(boolean wantsPuts, boolean wantsDeletes, boolean wantsPreviou
     KeyValue entry = event.getKv();
     return !event.hasPrevKv()
         && entry.getCreateRevision() != entry.getModRevision()
-        && entry.getModRevision() != store.floor();
+        && entry.getModRevision() != store.floor(KeyInterval.single(entry.getKey()));
   }
 
   /**

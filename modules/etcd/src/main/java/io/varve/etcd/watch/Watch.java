@@ -164,7 +164,7 @@ final class Watch {
     channel.send(
         response(store.revision())
             .setCanceled(true)
-            .setCompactRevision(Math.max(store.watchFloor(), lacking + 1))
+            .setCompactRevision(Math.max(store.watchFloor(keys()), lacking + 1))
             .build());
   }
 

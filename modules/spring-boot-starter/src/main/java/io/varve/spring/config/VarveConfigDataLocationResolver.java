@@ -15,7 +15,10 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
 
-/** Resolves {@code spring.config.import=varve:PREFIX}, with the settings {@code varve.client}. */
+/**
+ * Resolves {@code spring.config.import=varve:PREFIX} and {@code varve:PREFIX?tag=NAME}, with the
+ * settings {@code varve.client}.
+ */
 final class VarveConfigDataLocationResolver
     implements ConfigDataLocationResolver<VarveConfigDataResource> {
   private static final String SCHEME = "varve:";
@@ -48,10 +51,12 @@ final class VarveConfigDataLocationResolver
               + " import.",
           null);
     }
-    String prefix = location.getNonPrefixedValue(SCHEME);
+    String[] parts = location.getNonPrefixedValue(SCHEME).split("\\?tag=", 2);
+    String prefix = parts[0];
     return List.of(
         new VarveConfigDataResource(
             prefix.endsWith("/") ? prefix : prefix + "/",
+            parts.length == 1 ? null : parts[1],
             ActivationContext.of(profiles.getAccepted(), binder),
             location.isOptional(),
             properties,

@@ -16,20 +16,24 @@ import org.springframework.boot.ssl.SslBundle;
  */
 final class VarveConfigDataResource extends ConfigDataResource {
   private final String prefix;
+  private final @Nullable String tag;
   private final ActivationContext activation;
   private final boolean isOptional;
   private final VarveClientProperties connection;
   private final Function<String, SslBundle> bundles;
+  private @Nullable StoredConfiguration tagged;
 
   /** Creates the resource. {@code prefix} must end with a slash. */
   VarveConfigDataResource(
       String prefix,
+      @Nullable String tag,
       ActivationContext activation,
       boolean isOptional,
       VarveClientProperties connection,
       Function<String, SslBundle> bundles) {
     super(isOptional);
     this.prefix = prefix;
+    this.tag = tag;
     this.activation = activation;
     this.isOptional = isOptional;
     this.connection = connection;
@@ -38,6 +42,17 @@ final class VarveConfigDataResource extends ConfigDataResource {
 
   String prefix() {
     return prefix;
+  }
+
+  /**
+   * Returns the entries at the tag of this import, or null if it has no tag. They are read once, so
+   * a tag that is moved or deleted affects only later starts.
+   */
+  synchronized @Nullable StoredConfiguration tagged(VarveClient client) {
+    if (tag != null && tagged == null) {
+      tagged = StoredConfiguration.readTag(client, this, tag);
+    }
+    return tagged;
   }
 
   /**
@@ -81,6 +96,6 @@ final class VarveConfigDataResource extends ConfigDataResource {
 
   @Override
   public String toString() {
-    return "varve:" + prefix + " at " + urls();
+    return "varve:" + prefix + (tag == null ? "" : "?tag=" + tag) + " at " + urls();
   }
 }

@@ -1,4 +1,4 @@
-package io.varve.mvcc;
+package io.varve.commit;
 
 import java.time.Instant;
 import java.time.InstantSource;
@@ -8,10 +8,10 @@ import java.time.InstantSource;
  * agree on it, whatever their own clocks say. Written under the commit lock, and read by any
  * thread.
  */
-final class CommitClock implements InstantSource {
+public final class CommitClock implements InstantSource {
   private volatile long timeMs;
 
-  void reached(long commitTimeMs) {
+  public void reached(long commitTimeMs) {
     timeMs = commitTimeMs;
   }
 

@@ -1,4 +1,4 @@
-package io.varve.mvcc;
+package io.varve.mvcc.recovery;
 
 import io.varve.model.Revision;
 import io.varve.model.StoreId;

@@ -1,7 +1,5 @@
-package io.varve.cli;
+package io.varve.cli.output;
 
-import io.varve.cli.output.ExitCode;
-import io.varve.cli.output.KeyEscaping;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
@@ -13,7 +11,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Reports wrong usage, and suggests the command or option that was probably meant. */
-final class UsageErrors {
+public final class UsageErrors {
   /** The names that other tools have for our commands. */
   private static final Map<String, String> SYNONYMS =
       Map.ofEntries(
@@ -38,7 +36,7 @@ final class UsageErrors {
    * @param commands provides the names of all commands
    * @return the exit code
    */
-  static int report(ParameterException e, Supplier<Collection<String>> commands) {
+  public static int report(ParameterException e, Supplier<Collection<String>> commands) {
     CommandLine command = e.getCommandLine();
     String message = String.valueOf(e.getMessage());
     if (e instanceof UnmatchedArgumentException unmatched) {

@@ -1,0 +1,103 @@
+package io.varve.cli;
+
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.CommandOutput;
+import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.KeyEscaping;
+import io.varve.client.Scan;
+import io.varve.client.StorePoint;
+import io.varve.client.TagInfo;
+import io.varve.client.VarveKey;
+import io.varve.client.VarveTags;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The commands that name states. */
+final class TagCommands {
+  private static final List<String> COLUMNS =
+      List.of("name", "prefix", "revision", "time", "author", "message", "incomplete");
+
+  private TagCommands() {}
+
+  @Command(
+      name = "tag",
+      description = "Names a state of a prefix, and keeps it until the tag is deleted.")
+  static void tag(
+      @Mixin CommandContext context,
+      @Parameters(paramLabel = "NAME", description = "The name, such as release-41.") String name,
+      @Option(names = "--prefix", paramLabel = "PREFIX", description = "The keys of the tag.")
+          @Nullable VarveKey prefix,
+      @Option(names = "--whole", description = "Tag every key instead of a prefix.")
+          boolean isWhole,
+      @Option(names = "--move", description = "Move the tag if it names another state.")
+          boolean isMove,
+      @Option(names = "--delete", description = "Delete the tag.") boolean isDelete,
+      @Mixin AsOfOptions asOf,
+      @Mixin MessageOption message) {
+    if (isWhole == (prefix != null)) {
+      throw new CommandException(ExitCode.USAGE, "Specify either --prefix or --whole.");
+    } else if (isDelete && (isMove || !asOf.isNow() || message.isPresent())) {
+      throw new CommandException(ExitCode.USAGE, "--delete takes only a name and a prefix.");
+    }
+    VarveTags tags =
+        message.client(context).tags(prefix == null ? Scan.all() : Scan.prefix(prefix));
+    TagInfo tag =
+        isDelete
+            ? tags.delete(name)
+            : isMove ? tags.move(name, asOf.point()) : tags.create(name, asOf.point());
+    context.printer().one(CommandOutput.of(json(tag)));
+    if (!isDelete
+        && prefix != null
+        && context
+            .client()
+            .at(tag.revision())
+            .keys(Scan.prefix(prefix).pageSize(1))
+            .findAny()
+            .isEmpty()) {
+      context
+          .shell()
+          .err()
+          .println(
+              "The prefix has no keys in this state, so a revert to the tag deletes all of its"
+                  + " keys.");
+    }
+  }
+
+  @Command(name = "tags", description = "Lists the tags of a range, the newest state first.")
+  static void tags(@Mixin CommandContext context, @Mixin RangeOptions range) {
+    context
+        .printer()
+        .table(
+            CommandOutput.header(COLUMNS),
+            context.client().tags(range.scan(context)).list().stream()
+                .map(tag -> CommandOutput.element(json(tag), COLUMNS)));
+  }
+
+  /** Returns the number for an option that takes a revision, or a tag of {@code range}. */
+  static long revisionOf(CommandContext context, StorePoint point, Scan range) {
+    return switch (point) {
+      case StorePoint.AtRevision at -> at.revision();
+      case StorePoint.AtTag tag -> context.client().tags(range).get(tag.name()).revision();
+      case StorePoint.AtTime _ ->
+          throw new CommandException(ExitCode.USAGE, "Specify a revision or a tag, not a time.");
+    };
+  }
+
+  private static ObjectNode json(TagInfo tag) {
+    ObjectNode json = CommandOutput.object().put("name", tag.name());
+    if (tag.prefix() != null) {
+      json.set("prefix", KeyEscaping.toJson(tag.prefix().bytes()));
+    }
+    json.put("revision", tag.revision())
+        .put("time", tag.time().toString())
+        .put("author", tag.author())
+        .put("message", tag.message())
+        .removeNulls();
+    return tag.incomplete() ? json.put("incomplete", true) : json;
+  }
+}

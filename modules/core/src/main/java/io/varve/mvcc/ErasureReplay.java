@@ -1,0 +1,182 @@
+package io.varve.mvcc;
+
+import io.varve.log.Commit;
+import io.varve.log.LogRecord;
+import io.varve.log.Write;
+import io.varve.model.HistoryErrors;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.model.history.Attribution;
+import io.varve.model.history.Hold;
+import io.varve.mvcc.gc.ErasureSurvey;
+import io.varve.mvcc.recovery.RestorePreparer;
+import io.varve.mvcc.schema.ErasureLedger;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.schema.VersionTables;
+import io.varve.mvcc.schema.VersionWalk;
+import io.varve.storage.StorageService;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.function.Supplier;
+
+/**
+ * Repeats the erasures of its {@link ErasureLedger} in a restored store, before that store serves.
+ * An erased value that would be current is deleted by a commit first. Used once, by one thread.
+ */
+public final class ErasureReplay {
+  private static final int DELETES_PER_COMMIT = 1_000;
+  private static final int NAMED_KEYS = 100;
+
+  private final LogImport target;
+  private final MvccStore store;
+  private final StorageService storage;
+  private final long timeMs;
+  private final List<Write> deletes = new ArrayList<>();
+  private final Names absent = new Names();
+  private final Names doubtful = new Names();
+  private long lastAssigned;
+
+  /** The last revision that supersedes a version which the current erasure removes, or 0. */
+  private long upTo;
+
+  private ErasureReplay(LogImport target, StorageService storage) {
+    this.target = target;
+    this.store = target.store();
+    this.storage = storage;
+    this.lastAssigned = new StoreMeta(storage).ceiling().revision();
+    this.timeMs =
+        Math.max(store.clock().millis(), store.replica().timeMsOf(store.visible().value()));
+  }
+
+  /**
+   * Repeats the erasures in a copy that {@link RestorePreparer} has prepared. Returns what the
+   * operator must know.
+   *
+   * @param copy opens the copy; it is closed when this method returns
+   * @param scratch a directory for files that are of no use afterwards
+   */
+  public static List<String> run(Supplier<StorageService> copy, Path scratch, InstantSource clock) {
+    List<String> warnings;
+    String replacedLog;
+    try (StorageService storage = copy.get()) {
+      replacedLog = new StoreMeta(storage).replacedLog();
+      try (var target = new LogImport(storage, scratch, clock)) {
+        warnings = new ErasureReplay(target, storage).repeatAll();
+      }
+    }
+    try (StorageService storage = copy.get()) {
+      new StoreMeta(storage).resetLog(RestorePreparer.lastAssigned(storage), replacedLog);
+    }
+    return warnings;
+  }
+
+  private List<String> repeatAll() {
+    List<KeyRange> repeated = new ArrayList<>();
+    for (ErasureLedger.Known erasure : new ErasureLedger(storage).list()) {
+      upTo = 0;
+      new VersionWalk(new VersionTables(storage), erasure.range())
+          .forEach(version -> judge(erasure, version));
+      commitDeletes();
+      if (upTo > 0) {
+        order(erasure.range());
+        repeated.add(erasure.range());
+      }
+    }
+    // Last, because it changes the ledger.
+    target.removeErasedVersions();
+    List<String> warnings = new ArrayList<>();
+    if (!repeated.isEmpty()) {
+      warnings.add(
+          "The restore has repeated the erasures of "
+              + HistoryErrors.describe(KeyRanges.of(repeated))
+              + ".");
+    }
+    absent.warn(
+        warnings,
+        "These keys are absent, because their values were erased: %s. Write them again if you need"
+            + " them; varve log lists all.");
+    doubtful.warn(
+        warnings,
+        "These keys may have a value that was erased: %s. Check them, and run varve erase again.");
+    return warnings;
+  }
+
+  private void judge(ErasureLedger.Known erasure, VersionWalk.Version version) {
+    if (version.isDelete()
+        || !erasure.follows(version.revision())
+        || new ErasureLedger(storage).wasSpared(erasure, version)) {
+      return;
+    }
+    if (!erasure.knowsSpared() && !erasure.follows(version.successor())) {
+      doubtful.add(version.key());
+    } else if (!version.isNewest()) {
+      upTo = Math.max(upTo, version.successor());
+    } else {
+      absent.add(version.key());
+      deletes.add(new Write(version.key(), null));
+      if (deletes.size() == DELETES_PER_COMMIT) {
+        commitDeletes();
+      }
+    }
+  }
+
+  private void commitDeletes() {
+    if (!deletes.isEmpty()) {
+      var why = new Attribution(null, "The restored values were erased");
+      upTo = ++lastAssigned;
+      target.apply(
+          new Commit(
+              upTo,
+              previous(),
+              timeMs,
+              null,
+              null,
+              List.of(),
+              List.of(),
+              List.copyOf(deletes),
+              why));
+      deletes.clear();
+    }
+  }
+
+  /** Orders an erasure that waits for nothing, since not even a hold may show the values again. */
+  private void order(KeyRange range) {
+    var _ = store.flush();
+    for (Hold hold :
+        new ErasureSurvey(new VersionTables(storage), range, upTo, store.holds().all())
+            .affected()) {
+      target.apply(
+          new LogRecord.HoldChange(
+              ++lastAssigned, previous(), timeMs, hold.id(), hold.without(KeyRanges.of(range))));
+    }
+    target.apply(new LogRecord.ErasureOrder(++lastAssigned, previous(), timeMs, range, upTo));
+  }
+
+  private long previous() {
+    return store.visible().value();
+  }
+
+  /** The first of some keys, and their number. */
+  private static final class Names {
+    private final StringJoiner first = new StringJoiner(", ");
+    private long count;
+
+    void add(Key key) {
+      if (count++ < NAMED_KEYS) {
+        first.add(key.toString());
+      }
+    }
+
+    void warn(List<String> warnings, String sentence) {
+      if (count > 0) {
+        warnings.add(
+            sentence.formatted(
+                first + (count > NAMED_KEYS ? " and " + (count - NAMED_KEYS) + " more" : "")));
+      }
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package io.varve.mvcc.gc;
+
+import io.varve.log.codec.FieldReader;
+import io.varve.log.codec.FieldWriter;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.model.history.Cutoff;
+import io.varve.model.history.KeyTrie;
+import io.varve.model.history.RangeMap;
+import io.varve.model.history.RangeSummary;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.schema.VersionTables;
+import io.varve.mvcc.schema.VersionWalk;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageService;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the ranges that fill the history, so that its size limit spares the other keys (ADR 50).
+ * Each store measures its own history, by a scan before each cut. Used by one maintenance thread.
+ * It has one row in {@code meta}, with fields of {@link FieldWriter}:
+ *
+ * <pre>
+ * prune-heavy | list of the cutoffs by size that were measured for | list of the heavy ranges |
+ * </pre>
+ */
+final class HeavyRanges {
+  private static final byte[] KEY = StoreMeta.ascii("prune-heavy");
+
+  private record Measured(List<Long> cutoffs, KeyRanges heavy) {
+    long cutoffOf(int rule) {
+      return rule < cutoffs.size() ? cutoffs.get(rule) : 0;
+    }
+  }
+
+  private record Scan(
+      RangeMap<Long> cutoffs, VersionWalk walk, RangeSummary bytes, Set<KeyRange> erased) {
+    boolean step() {
+      return walk.step(
+          version -> {
+            if ((version.isDelete() || !version.isNewest()) && cutoffs.get(version.key()) > 0) {
+              bytes.add(version.key(), version.bytes());
+            }
+          });
+    }
+  }
+
+  private final StorageService storage;
+  private @Nullable Scan scan;
+
+  HeavyRanges(StorageService storage) {
+    this.storage = storage;
+  }
+
+  /** Returns the rules with the cutoffs by size that were measured for, and their heavy keys. */
+  RangeMap<PruneRule> limit(RangeMap<PruneRule> rules) {
+    Measured measured = read();
+    return rules.withValues(
+        i -> {
+          PruneRule rule = rules.parts().get(i).value();
+          long bySize = Math.min(rule.cutoff().bySize(), measured.cutoffOf(i));
+          return new PruneRule(
+              rule.keepVersions(), new Cutoff(rule.cutoff().byAge(), bySize), measured.heavy);
+        });
+  }
+
+  /** Measures the history if a cutoff by size has risen. Returns false if the time ran out. */
+  boolean measure(RangeMap<PruneRule> rules, long maxHistoryBytes, long flushed, PruneRun run) {
+    Scan current = scan == null ? beginIfDue(rules, flushed) : scan;
+    if (current == null) {
+      return true;
+    }
+    scan = null; // a step that has failed cannot be repeated
+    while (current.step()) {
+      if (!run.yieldAndCheckTime()) {
+        scan = current;
+        return false;
+      }
+    }
+    List<RangeMap.Part<Long>> parts =
+        current.bytes.toMap().parts().stream().filter(part -> part.value() > 0).toList();
+    long spared = HistorySizeLimit.bytesToSpare(bytesOf(parts), maxHistoryBytes);
+    write(
+        new Measured(
+            current.cutoffs.valuesIn(KeyRange.ALL).toList(),
+            KeyRanges.of(beyondShare(parts, spared).toList()).union(KeyRanges.of(current.erased))));
+    return true;
+  }
+
+  private @Nullable Scan beginIfDue(RangeMap<PruneRule> rules, long flushed) {
+    RangeMap<Long> cutoffs = rules.withValues(i -> rules.parts().get(i).value().cutoff().bySize());
+    Measured measured = read();
+    boolean hasRisen =
+        IntStream.range(0, cutoffs.parts().size())
+            .anyMatch(i -> cutoffs.parts().get(i).value() > measured.cutoffOf(i));
+    return hasRisen && cutoffs.valuesIn(KeyRange.ALL).allMatch(cutoff -> cutoff <= flushed)
+        ? new Scan(
+            cutoffs,
+            new VersionWalk(new VersionTables(storage), KeyRange.ALL),
+            RangeSummary.ofSums(),
+            new HashSet<>())
+        : null;
+  }
+
+  /** Returns the parts that lie in no prefix whose history fits into its fair share. */
+  private static Stream<KeyRange> beyondShare(List<RangeMap.Part<Long>> parts, long shareBytes) {
+    if (bytesOf(parts) <= shareBytes) {
+      return Stream.empty();
+    } else if (parts.size() == 1) {
+      return Stream.of(parts.getFirst().range());
+    }
+    List<List<RangeMap.Part<Long>>> branches =
+        KeyTrie.branches(parts, part -> part.range().first());
+    long each = KeyTrie.fairShare(branches.stream().mapToLong(HeavyRanges::bytesOf), shareBytes);
+    return branches.stream().flatMap(branch -> beyondShare(branch, each));
+  }
+
+  private static long bytesOf(List<RangeMap.Part<Long>> parts) {
+    return parts.stream().mapToLong(RangeMap.Part::value).sum();
+  }
+
+  /** Forgets the bounds within an erased range, since they are names of its keys. */
+  void erase(KeyRange range) {
+    Measured measured = read();
+    if (measured.heavy.touch(range)) {
+      write(new Measured(measured.cutoffs, measured.heavy.union(KeyRanges.of(range))));
+    }
+    if (scan != null) {
+      scan.erased.add(range);
+    }
+  }
+
+  private Measured read() {
+    byte[] row = storage.get(ColumnFamily.META, KEY);
+    return row == null
+        ? new Measured(List.of(), KeyRanges.NONE)
+        : FieldReader.read(
+            "the metadata row prune-heavy",
+            ByteBuffer.wrap(row),
+            in -> new Measured(in.list(in::number), KeyRanges.of(in.list(in::range))));
+  }
+
+  private void write(Measured measured) {
+    FieldWriter out = new FieldWriter();
+    out.list(measured.cutoffs, out::number).list(measured.heavy.ranges(), out::range);
+    storage.write(new StorageBatch().put(ColumnFamily.META, KEY, out.toBytes()));
+  }
+}

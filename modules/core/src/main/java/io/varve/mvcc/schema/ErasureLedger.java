@@ -1,0 +1,200 @@
+package io.varve.mvcc.schema;
+
+import io.varve.log.codec.FieldReader;
+import io.varve.log.codec.FieldWriter;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.model.Revision;
+import io.varve.model.history.Erasure;
+import io.varve.model.status.LostRevisions;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageService;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Remembers which versions each erasure has removed, so that a restore can remove them from an
+ * older copy of the store (ADR 50). One thread at a time writes. Rows in {@code meta}, with fields
+ * of {@link FieldWriter}:
+ *
+ * <pre>
+ * erased/ revision, 8 bytes         | range | last superseding revision | flag: the spared are known
+ *                                   | list of lost revisions: above, up to |
+ * spared/ revision, 8 bytes, hash, 8 | empty |
+ * </pre>
+ */
+public record ErasureLedger(StorageService storage) {
+  /* An older copy may have versions that were pruned before the erasure, so the removed versions cannot be listed. The ledger lists the others, which were current: by a hash of key and revision, because a later erasure must leave no name behind. */
+
+  private static final byte[] ERASED = StoreMeta.ascii("erased/");
+  private static final byte[] SPARED = StoreMeta.ascii("spared/");
+  private static final int MAX_ERASURES = 10_000;
+  private static final int ROWS_PER_WRITE = 10_000;
+
+  /**
+   * An erasure, as {@link Erasure} describes it.
+   *
+   * @param knowsSpared false if prune had removed a part of the state at {@code upTo}
+   * @param lost the revisions that the erasing store did not have
+   */
+  public record Known(
+      long revision, KeyRange range, long upTo, boolean knowsSpared, List<LostRevisions> lost) {
+    /** Whether the erasing store had the commit of a revision before the erasure. */
+    public boolean follows(long commit) {
+      return commit <= upTo && lost.stream().noneMatch(gone -> gone.contains(commit));
+    }
+
+    private boolean covers(Known other) {
+      return revision == other.revision
+          || (knowsSpared && follows(other.revision) && KeyRanges.of(range).cover(other.range));
+    }
+  }
+
+  /**
+   * Records a flushed erasure of the store in {@code source}, unless it is known.
+   *
+   * @param yieldPoint is called between steps, and may let a flush run
+   */
+  public void record(Erasure erasure, StorageService source, Runnable yieldPoint) {
+    boolean isExact = new StoreMeta(source).safePoints().highest(erasure.range()) <= erasure.upTo();
+    var added =
+        new Known(
+            erasure.revision(),
+            erasure.range(),
+            erasure.upTo(),
+            isExact,
+            LostRevisionTable.rangesIn(source));
+    List<Known> earlier = list();
+    if (earlier.stream().anyMatch(known -> known.covers(added))) {
+      return;
+    }
+    var rows = new Rows(storage);
+    var walk = new VersionWalk(new VersionTables(source), erasure.range());
+    Consumer<VersionWalk.Version> spare =
+        version -> {
+          if (!version.isDelete()
+              && version.revision() <= added.upTo
+              && version.successor() > added.upTo) {
+            rows.put(sparedKey(added, version), new byte[0]);
+          }
+        };
+    while (walk.step(spare)) {
+      yieldPoint.run();
+    }
+    rows.put(StoreMeta.numbered(ERASED, added.revision), encode(added));
+    for (int i = 0; i < earlier.size(); i++) {
+      if (i <= earlier.size() - MAX_ERASURES || added.covers(earlier.get(i))) {
+        rows.delete(StoreMeta.numbered(ERASED, earlier.get(i).revision));
+        forEachRow(
+            storage,
+            StoreMeta.numbered(SPARED, earlier.get(i).revision),
+            (key, _) -> rows.delete(key));
+      }
+    }
+    rows.write();
+  }
+
+  /** Adds the erasures of another store, if it has the same lineage. */
+  public void adopt(StorageService other) {
+    var theirs = new StoreMeta(other);
+    if (theirs.storeId() != null && theirs.lineageId().equals(new StoreMeta(storage).lineageId())) {
+      var rows = new Rows(storage);
+      forEachRow(other, SPARED, rows::put);
+      forEachRow(other, ERASED, rows::put);
+      rows.write();
+      long flushed = VersionedKeyCodec.flushed(other);
+      new ErasureTable(other)
+          .list().stream()
+              .filter(erasure -> erasure.revision() <= flushed)
+              .forEach(erasure -> record(erasure, other, () -> {}));
+    }
+  }
+
+  /** Returns the erasures, the oldest first, but none that a later erasure covers. */
+  public List<Known> list() {
+    List<Known> all = new ArrayList<>();
+    forEachRow(
+        storage,
+        ERASED,
+        (key, row) ->
+            all.add(
+                FieldReader.read(
+                    "a metadata row erased",
+                    ByteBuffer.wrap(row),
+                    in -> decode(StoreMeta.numberAfter(ERASED, key), in))));
+    return all;
+  }
+
+  /** Whether a version is known to have been current at an erasure. */
+  public boolean wasSpared(Known erasure, VersionWalk.Version version) {
+    return storage.get(ColumnFamily.META, sparedKey(erasure, version)) != null;
+  }
+
+  private static byte[] sparedKey(Known erasure, VersionWalk.Version version) {
+    UUID hash = UUID.nameUUIDFromBytes(VersionedKeyCodec.encode(version.key(), version.revision()));
+    return StoreMeta.numbered(
+        StoreMeta.numbered(SPARED, erasure.revision), hash.getLeastSignificantBits());
+  }
+
+  private static byte[] encode(Known erasure) {
+    FieldWriter out =
+        new FieldWriter().range(erasure.range).number(erasure.upTo).flag(erasure.knowsSpared);
+    return out.list(
+            erasure.lost, gone -> out.number(gone.above().value()).number(gone.upTo().value()))
+        .toBytes();
+  }
+
+  private static Known decode(long revision, FieldReader in) {
+    return new Known(
+        revision,
+        in.range(),
+        in.number(),
+        in.flag(),
+        in.list(() -> new LostRevisions(new Revision(in.number()), new Revision(in.number()))));
+  }
+
+  private static void forEachRow(
+      StorageService source, byte[] prefix, BiConsumer<byte[], byte[]> action) {
+    try (StorageIterator rows = source.iterate(ColumnFamily.META, prefix)) {
+      for (rows.seek(prefix); rows.valid(); rows.next()) {
+        action.accept(rows.key(), rows.value());
+      }
+    }
+  }
+
+  /** Writes any number of changes in order, in batches. */
+  private static final class Rows {
+    private final StorageService storage;
+    private StorageBatch batch = new StorageBatch();
+
+    Rows(StorageService storage) {
+      this.storage = storage;
+    }
+
+    void put(byte[] key, byte[] value) {
+      withRoom().put(ColumnFamily.META, key, value);
+    }
+
+    void delete(byte[] key) {
+      withRoom().delete(ColumnFamily.META, key);
+    }
+
+    private StorageBatch withRoom() {
+      if (batch.mutations().size() >= ROWS_PER_WRITE) {
+        write();
+      }
+      return batch;
+    }
+
+    void write() {
+      new StoreMeta(storage).write(batch);
+      batch = new StorageBatch();
+    }
+  }
+}

@@ -1,0 +1,232 @@
+package io.varve.web.data;
+
+import static io.swagger.v3.oas.annotations.media.Schema.RequiredMode.REQUIRED;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.ErrorCode;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.model.history.Attribution;
+import io.varve.model.history.Hold;
+import io.varve.model.history.TagName;
+import io.varve.mvcc.Tags;
+import io.varve.security.access.Action;
+import io.varve.store.MvccTransactionManager;
+import io.varve.txn.ReadPoint;
+import io.varve.txn.ReadView;
+import io.varve.web.auth.Requires;
+import io.varve.web.json.Bytes;
+import io.varve.web.json.OffloadableResponse;
+import io.varve.web.limits.Bulkheads;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiParams;
+import io.varve.web.request.ApiRequest;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Sets, lists and deletes the names of states. */
+@RestController
+@Requires(Requires.Permission.PER_OPERATION)
+@Tag(name = "Ranges and history")
+final class TagsController {
+  private static final String PATH = "/v1/tags";
+
+  private final MvccTransactionManager transactions;
+  private final Bulkheads bulkheads;
+  private final WorkPools pools;
+
+  TagsController(MvccTransactionManager transactions, Bulkheads bulkheads, WorkPools pools) {
+    this.transactions = transactions;
+    this.bulkheads = bulkheads;
+    this.pools = pools;
+  }
+
+  @Operation(
+      summary = "Tag a state",
+      description =
+          "Names a state of a prefix, and keeps its versions until the tag is deleted. The caller"
+              + " must be a writer of the prefix. The call can be repeated. The response is 412 if"
+              + " the tag names another state, or exceeds the caller's share.")
+  @ApiParams.Message
+  @ApiErrors({
+    ErrorCode.PRECONDITION_FAILED,
+    ErrorCode.KEY_TOO_LARGE,
+    ErrorCode.REVISION_IN_FUTURE,
+    ErrorCode.REVISION_PRUNED,
+    ErrorCode.REVISION_LOST,
+    ErrorCode.TAG_NOT_FOUND
+  })
+  @ApiResponse(responseCode = "200", description = "The tag names the state.")
+  @PostMapping(
+      path = PATH,
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  TagJson setTag(ApiRequest request, @RequestBody SetRequest body) {
+    var name = new TagName(TxnRequest.required("name", body.name()));
+    KeyRange range =
+        new RangeJson(TxnRequest.required("prefix", body.prefix()), null, null).toRange("body");
+    request.caller().requireAudited(Action.WRITE, range);
+    transactions.limits().check(range);
+    ReadPoint state =
+        Objects.requireNonNullElse(
+            RevertJson.stateOf(body.revision(), body.tag(), body.at(), range), ReadPoint.STORED);
+    Attribution attribution = request.attribution();
+    Function<ReadView, Tags.Result> set =
+        view -> {
+          var _ = view.count(range, 1); // a time can be refused where its revision is held
+          return transactions
+              .tags()
+              .set(
+                  new Tags.Request(
+                      name,
+                      range.start(),
+                      view.readRevision(),
+                      attribution,
+                      Boolean.TRUE.equals(body.move())));
+        };
+    Tags.Result result = bulkheads.scan(() -> pools.work(() -> transactions.read(state, set)));
+    request.caller().audit("revision", result.tag().revision());
+    if (result.movedFrom() != null) {
+      request.caller().audit("movedFrom", result.movedFrom());
+    }
+    return TagJson.of(result.tag(), KeyRanges.ALL);
+  }
+
+  @Operation(
+      summary = "List the tags",
+      description =
+          "Lists the tags that have a key of the range that the caller may read, the newest state"
+              + " first.")
+  @ApiParams.Range
+  @Parameter(
+      name = "name",
+      description = "Returns only the tag that a read of the range finds by this name.",
+      example = "release-41")
+  @ApiErrors(ErrorCode.TAG_NOT_FOUND)
+  @ApiResponse(responseCode = "200", description = "The tags.")
+  @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  Listing listTags(ApiRequest request) {
+    KeyRange range = request.query().range();
+    String name = request.query().text("name");
+    request.caller().requireSome(Action.READ, range);
+    KeyRanges readable = KeyRanges.of(request.caller().principal().of(Action.READ).within(range));
+    List<Hold> tags =
+        name == null
+            ? transactions.tags().list().reversed()
+            : List.of(transactions.tags().find(new TagName(name), range));
+    return new Listing(
+        tags.stream()
+            .filter(tag -> readable.touch(tag.range()))
+            .map(tag -> TagJson.of(tag, readable))
+            .toList());
+  }
+
+  @Operation(
+      summary = "Delete a tag",
+      description = "The next prune may remove the versions that only the tag has kept.")
+  @Parameter(
+      name = "name",
+      required = true,
+      description = "The name of the tag.",
+      example = "release-41")
+  @Parameter(
+      name = "prefix",
+      description = "The prefix of the tag; by default, all keys.",
+      example = "config/")
+  @ApiParams.KeyEncoding
+  @ApiErrors(ErrorCode.TAG_NOT_FOUND)
+  @ApiResponse(responseCode = "200", description = "The tag that was deleted.")
+  @DeleteMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  TagJson deleteTag(ApiRequest request) {
+    var name = new TagName(TxnRequest.required("name", request.query().text("name")));
+    KeyRange range = request.query().range();
+    request.caller().requireAudited(Action.WRITE, range);
+    Hold deleted = transactions.tags().delete(name, range);
+    request.caller().audit("revision", deleted.revision());
+    return TagJson.of(deleted, KeyRanges.ALL);
+  }
+
+  @Schema(
+      name = "TagRequest",
+      description =
+          "A name for a state of a prefix: by default the newest, or else `revision`, `tag` or"
+              + " `at`.")
+  record SetRequest(
+      @Schema(
+              description = "A letter, and then up to 63 letters, digits, `.`, `_` and `-`.",
+              example = "release-41",
+              requiredMode = REQUIRED)
+          @Nullable String name,
+      @Schema(
+              description = "The keys to tag; empty for all keys.",
+              example = "config/",
+              requiredMode = REQUIRED)
+          @Nullable Bytes prefix,
+      @Schema(description = "The revision to tag.", minimum = "0", example = "905")
+          @Nullable Long revision,
+      @Schema(description = "Another tag, whose state is tagged.", example = "candidate")
+          @Nullable String tag,
+      @Schema(
+              description = "The time to tag (RFC 3339).",
+              format = "date-time",
+              example = "2026-01-01T00:00:00Z")
+          @Nullable String at,
+      @Schema(description = "Moves the tag if it names another state.", example = "false")
+          @Nullable Boolean move) {}
+
+  @Schema(name = "Tags", description = "Some tags.")
+  record Listing(@Schema(description = "The tags, the newest state first.") List<TagJson> tags)
+      implements OffloadableResponse {
+    @Override
+    public int itemCount() {
+      return tags.size();
+    }
+  }
+
+  @Schema(name = "Tag", description = "The name of a state of a prefix.")
+  record TagJson(
+      @Schema(description = "The name.", example = "release-41") String name,
+      @Schema(description = "The keys of the tag; omitted for all keys.", example = "config/")
+          @Nullable Bytes prefix,
+      @Schema(description = "The revision of the state.", example = "905") long revision,
+      @Schema(description = "The time when the tag was set.", example = "2026-11-24T12:00:00.123Z")
+          Instant time,
+      @Schema(
+              description = "The principal that set the tag; omitted if it had none.",
+              example = "token:deploy")
+          @Nullable String author,
+      @Schema(
+              description = "The `Varve-Message` of the tag; omitted if it had none.",
+              example = "Before the sale")
+          @Nullable String message,
+      @Schema(
+              description = "True if the tag has lost keys, as by an erasure; otherwise omitted.",
+              example = "true")
+          @Nullable Boolean incomplete) {
+    static TagJson of(Hold hold, KeyRanges shown) {
+      Hold.Tag tag = Objects.requireNonNull(hold.tag());
+      return new TagJson(
+          tag.name().text(),
+          tag.prefix() == null ? null : Bytes.of(tag.prefix()),
+          hold.revision().value(),
+          hold.createdAt(),
+          tag.owner().isEmpty() ? null : tag.owner(),
+          hold.label(),
+          shown.minus(hold.exactKeys()).touch(tag.range()) ? true : null);
+    }
+  }
+}
