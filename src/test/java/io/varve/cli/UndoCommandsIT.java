@@ -22,12 +22,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** The commands that take changes back, against a server with tokens. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -257,5 +259,30 @@ final class UndoCommandsIT {
                 .body())
         .contains("movedFrom");
     client.deleteRange(Scan.prefix("load/a/tagged/"));
+  }
+
+  @Test
+  void diff_thatSkipsMissingKeys_saysSo_andContinuesByItsToken() {
+    String[] keys = {"gaps/a", "gaps/b", "gaps/c"};
+    long first =
+        client.batch(Stream.of(keys).map(key -> VarveOperation.put(key, "1")).toList()).revision();
+    client.batch(Stream.of(keys).map(key -> VarveOperation.put(key, "2")).toList());
+    assertThat(shell.run("erase", "gaps/c", "--yes").code()).isZero();
+    Api api = new Api(URI.create(url).getPort());
+    String[] token = {"Authorization", "Bearer " + READER};
+
+    JsonNode page =
+        api.get("/v1/diff?prefix=gaps/&limit=1&skipMissing=true&from=" + first, token).json();
+
+    assertThat(page.at("/skipped/0/start").asString()).isEqualTo("gaps/c");
+    assertThat(
+            api.get("/v1/diff?pageToken=" + page.get("nextPageToken").asString(), token)
+                .json()
+                .findValuesAsString("key"))
+        .containsExactly("gaps/b");
+    assertThat(
+            shell.run("diff", "--prefix=gaps/", "--from=" + first, "--skip-missing", "--keys-only"))
+        .returns(3, CommandLineRunner.Ended::code)
+        .returns("gaps/a\ngaps/b\n", CommandLineRunner.Ended::out);
   }
 }

@@ -182,9 +182,11 @@ final class RevertController {
       try {
         asked.keys().ranges().forEach(range -> caller.require(action, range));
       } catch (StoreException e) {
-        throw keys.intersection(granted).isEmpty()
-            ? e
-            : HistoryErrors.commitBeyondGrants(e, asked.commit(), granted);
+        throw granted.ranges().stream()
+            .filter(keys::touch)
+            .findFirst()
+            .map(own -> HistoryErrors.commitBeyondGrants(e, asked.commit(), own.first()))
+            .orElse(e);
       }
     }
   }
@@ -247,7 +249,6 @@ final class RevertController {
               description = "The number of all such ranges; omitted if there are none.",
               example = "1")
           @Nullable Integer skippedRanges) {
-    private static final int LISTED_RANGES = 100;
 
     private static RevertResponse of(
         RevertSummary summary, Scope scope, long revision, long durable) {
@@ -265,9 +266,7 @@ final class RevertController {
           summary.isTooLarge() ? true : null,
           scope.request.isDryRun() ? summary.firstKeys().stream().map(Bytes::of).toList() : null,
           scope.isPartial ? true : null,
-          skipped.isEmpty()
-              ? null
-              : skipped.stream().limit(LISTED_RANGES).map(BoundsJson::of).toList(),
+          BoundsJson.firstOf(summary.skipped()),
           skipped.isEmpty() ? null : skipped.size());
     }
   }

@@ -136,8 +136,8 @@ public final class ApiParams {
   @Parameter(
       name = "skipMissing",
       description =
-          "Leaves out the keys whose history is pruned or erased. Without it, a 410 response names"
-              + " those keys. Repeat it for each page.",
+          "Leaves out the keys whose history is pruned or erased, and lists them as `skipped`."
+              + " Without it, such keys cause a 410 response.",
       schema = @Schema(type = "boolean", defaultValue = "false"),
       example = "false")
   @Target(ElementType.METHOD)

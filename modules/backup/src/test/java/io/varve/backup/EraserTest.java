@@ -172,6 +172,7 @@ final class EraserTest {
     var _ = source.put("other", "new");
     source.upload();
     source.prune();
+    var _ = source.put("secrets/later", "current at the erasure"); // as a renewal does
     finish(source, source.store().eraser().order(KeyRange.prefix(Key.of("secrets/"))).erasure());
     var _ = source.put("secrets/later", "changed, and then pruned");
     source.upload();

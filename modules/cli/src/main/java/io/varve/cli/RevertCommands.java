@@ -33,7 +33,7 @@ final class RevertCommands {
   private RevertCommands() {}
 
   @Command(name = "diff", description = "Shows what has changed between two revisions or times.")
-  static void diff(
+  static ExitCode diff(
       @Mixin CommandContext context,
       @Mixin RangeOptions range,
       @Option(
@@ -62,6 +62,7 @@ final class RevertCommands {
             keysOnly
                 ? client.diffKeys(keys, from, to, missing).map(CommandOutput::key)
                 : client.diff(keys, from, to, missing).map(CommandOutput::difference));
+    return missing == MissingKeys.SKIP ? ExitCode.CONFLICT : ExitCode.OK;
   }
 
   /** Begins a comparison that refuses missing keys, and prints which keys must be skipped. */

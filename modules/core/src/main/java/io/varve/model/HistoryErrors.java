@@ -95,14 +95,25 @@ public final class HistoryErrors {
         context("key", key.toString()));
   }
 
-  /** The caller may take back only the changes that a commit made to {@code allowed}. */
+  /** The caller may take back only a part of a commit, such as its changes below a prefix. */
   public static StoreException commitBeyondGrants(
-      StoreException forbidden, Revision commit, KeyRanges allowed) {
+      StoreException forbidden, Revision commit, Key prefix) {
     return error(
         forbidden.code(),
-        "Commit %s may also have changed keys that you may not revert. Nothing was reverted. To take back only your part, name a range with --prefix (prefix); your grants cover %s."
-            .formatted(commit, describe(allowed)),
+        "Commit %s may also have changed keys that you may not revert. Nothing was reverted. To take back only your part, name its range: varve revert --commit %1$s --prefix %s"
+            .formatted(commit, prefix),
         forbidden.context());
+  }
+
+  /** Converts an error from reading the states around a commit into the error of its revert. */
+  public static StoreException ofCommitToTakeBack(StoreException read) {
+    return ofRevertTarget(
+        read.code() == ErrorCode.REVISION_PRUNED
+            ? error(
+                read.code(),
+                "The commit may have changed keys whose history is gone. " + read.detail(),
+                read.context())
+            : read);
   }
 
   /** The commits around {@code time} were timestamped by a wrong clock. */

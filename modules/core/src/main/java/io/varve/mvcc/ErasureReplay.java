@@ -4,7 +4,6 @@ import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.log.Write;
 import io.varve.model.HistoryErrors;
-import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.history.Attribution;
@@ -38,6 +37,7 @@ public final class ErasureReplay {
   private final List<Write> deletes = new ArrayList<>();
   private final Names absent = new Names();
   private final Names doubtful = new Names();
+  private final Names tags = new Names();
   private long lastAssigned;
 
   /** The last revision that supersedes a version which the current erasure removes, or 0. */
@@ -102,6 +102,7 @@ public final class ErasureReplay {
     doubtful.warn(
         warnings,
         "These keys may have a value that was erased: %s. Check them, and run varve erase again.");
+    tags.warn(warnings, "These tags refuse the erased keys: %s.");
     return warnings;
   }
 
@@ -149,6 +150,9 @@ public final class ErasureReplay {
     for (Hold hold :
         new ErasureSurvey(new VersionTables(storage), range, upTo, store.holds().all())
             .affected()) {
+      if (hold.tag() != null) {
+        tags.add(hold.tag().name());
+      }
       target.apply(
           new LogRecord.HoldChange(
               ++lastAssigned, previous(), timeMs, hold.id(), hold.without(KeyRanges.of(range))));
@@ -160,14 +164,14 @@ public final class ErasureReplay {
     return store.visible().value();
   }
 
-  /** The first of some keys, and their number. */
+  /** The first of some keys or tags, and their number. */
   private static final class Names {
     private final StringJoiner first = new StringJoiner(", ");
     private long count;
 
-    void add(Key key) {
+    void add(Object name) {
       if (count++ < NAMED_KEYS) {
-        first.add(key.toString());
+        first.add(name.toString());
       }
     }
 

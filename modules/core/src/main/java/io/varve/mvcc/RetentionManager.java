@@ -17,6 +17,7 @@ import io.varve.model.history.RetentionStatus;
 import io.varve.mvcc.gc.GarbageCollector;
 import io.varve.mvcc.gc.GcSafePoint;
 import io.varve.mvcc.gc.HistorySizeLimit;
+import io.varve.mvcc.gc.LogTrimPolicy;
 import io.varve.mvcc.gc.PruneProgress;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.gc.PruneRule;
@@ -27,6 +28,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -57,6 +59,7 @@ final class RetentionManager {
   private final InstantSource clock;
 
   private final AtomicLong giveUpBytes = new AtomicLong();
+  private final AtomicBoolean wasAskedToGiveUp = new AtomicBoolean();
   private volatile boolean wasShortened;
   private volatile long defaultMaxBytes = RetentionPolicy.DEFAULT_MAX_HISTORY_BYTES;
 
@@ -106,6 +109,7 @@ final class RetentionManager {
 
   void giveUp(long bytes) {
     giveUpBytes.set(bytes);
+    wasAskedToGiveUp.set(bytes > 0);
   }
 
   /**
@@ -272,7 +276,8 @@ final class RetentionManager {
         rules(),
         order == null ? ofCluster : List.of(order),
         logUpTo,
-        maxBytes(state.policy()));
+        maxBytes(state.policy()),
+        wasAskedToGiveUp.getAndSet(false) && request.log() == LogTrimPolicy.FLUSHED);
   }
 
   /**

@@ -209,10 +209,11 @@ public final class RevisionHolds {
 
   /**
    * Ends the holds that cannot be kept at startup: expired holds; holds of revisions above {@code
-   * recovered}, which were lost; and holds of revisions below {@code exactFrom}, whose release
-   * record may be missing.
+   * recovered}, which were lost; and holds of revisions below one of {@code doubtful}, whose
+   * release record may be missing. Such a tag stays for the keys that were not pruned.
    */
-  void releaseInvalid(long recovered, long exactFrom) {
+  void releaseInvalid(long recovered, SafePoints doubtful) {
+    long exactFrom = doubtful.highest(KeyRange.ALL);
     writing.lock();
     try {
       Instant now = clock.instant();
@@ -222,15 +223,31 @@ public final class RevisionHolds {
                   entry ->
                       entry.isOver(now)
                           || entry.lease.revision() > recovered
-                          || entry.lease.revision() < exactFrom)
+                          || (!entry.hold.isTag() && entry.lease.revision() < exactFrom))
               .toList();
       if (storeState.isOpen()) {
         end(ended);
       } else {
         ended.forEach(this::forget);
       }
+      narrow(doubtful);
     } finally {
       writing.unlock();
+    }
+  }
+
+  @GuardedBy("writing")
+  private void narrow(SafePoints doubtful) {
+    for (Hold hold : all()) {
+      Hold certain = hold.without(doubtful.prunedAt(hold.revision().value()));
+      if (certain.equals(hold)) {
+        continue;
+      }
+      if (storeState.isOpen()) {
+        replace(List.of(certain));
+      } else {
+        keep(certain);
+      }
     }
   }
 

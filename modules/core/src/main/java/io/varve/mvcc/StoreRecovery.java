@@ -99,7 +99,8 @@ record StoreRecovery(
       watermarks.markDurable(plan.recovered()); // the cluster had it before this store did
     } else {
       // The release of a hold may be among the records that are missing.
-      holds.releaseInvalid(plan.recovered(), plan.isDamaged() ? registry.highestSafePoint() : 0);
+      holds.releaseInvalid(
+          plan.recovered(), plan.isDamaged() ? registry.safePoints() : SafePoints.NONE);
     }
     if (state.isOpen()) {
       lost.closeNewLosses();

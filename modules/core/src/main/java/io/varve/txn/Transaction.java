@@ -408,7 +408,7 @@ public final class Transaction implements WriteView, AutoCloseable {
           .forEach(range -> plan.undoCommit(before, after, snapshot, range));
       return before.revision();
     } catch (StoreException e) {
-      throw HistoryErrors.ofRevertTarget(e);
+      throw HistoryErrors.ofCommitToTakeBack(e);
     }
   }
 

@@ -96,7 +96,7 @@ final class HeldViewsTest extends CrashFixture {
 
     try (Snapshot _ = store().snapshotAt(Revision.ZERO)) {
       StoreFailure.expect(
-          ErrorCode.REVISION_PRUNED, () -> store().snapshotEvenIfPruned(time).requireAnyExact());
+          ErrorCode.REVISION_PRUNED, () -> store().snapshotEvenIfPruned(time).get(Key.of("k")));
     }
   }
 

@@ -132,8 +132,13 @@ abstract class HoldsContract extends CrashFixture {
       assertThat(now.hasChanged(same, rev(1))).isFalse();
 
       release(hold);
-      StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> now.changes(same, rev(1), options));
-      StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> now.hasChanged(same, rev(1)));
+      StoreFailure.expect(
+          ErrorCode.REVISION_PRUNED, () -> now.changes(KeyRange.ALL, rev(1), options));
+      assertThat(now.hasChanged(same, rev(1))).isFalse();
+      prune();
+      StoreFailure.expect(
+          ErrorCode.REVISION_PRUNED,
+          () -> now.hasChanged(KeyRange.prefix(Key.of("deleted")), rev(1)));
     }
   }
 

@@ -208,10 +208,10 @@ final class LogRecoveryTest {
     assertThat(store().status().revisions().lost())
         .containsExactly(new LostRevisions(rev(2), rev(BLOCK)));
     assertThat(logs.names()).contains(LOG + 2);
-    StoreFailure.expect(
-        ErrorCode.REVISION_PRUNED, () -> store().commitReader().commit(rev(1), KeyRanges.ALL, 1));
-    StoreFailure.expect(
-        ErrorCode.REVISION_PRUNED, () -> store().commitReader().commit(rev(2), KeyRanges.ALL, 1));
+    StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().commitReader().after(rev(1)));
+    assertThat(store().commitReader().commit(rev(2), KeyRanges.ALL, 1).writes())
+        .as("from the history")
+        .hasSize(1);
     StoreFailure.expect(
         ErrorCode.REVISION_LOST, () -> store().commitReader().commit(rev(3), KeyRanges.ALL, 1));
     clock.advance(Duration.ofSeconds(2));

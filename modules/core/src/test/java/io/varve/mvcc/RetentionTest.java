@@ -20,6 +20,7 @@ import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.CommitRecord;
+import io.varve.model.history.Erasure;
 import io.varve.model.history.Hold;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
@@ -229,6 +230,52 @@ final class RetentionTest {
 
     StoreFailure.expect(
         ErrorCode.REVISION_PRUNED, () -> countAt(first, KeyRange.single(Key.of("a"))));
+  }
+
+  @Test
+  void fullDisk_takesWhatTheSizeLimitHasSpared_butNotFromATinyPrefix() {
+    open(new RetentionPolicy(1, null, 500_000L, null));
+    overwrite("config/a", 2);
+    overwrite("light", 40);
+    overwrite("heavy", 200);
+    clock.advance(Duration.ofMinutes(5));
+
+    for (int spared : new int[] {40, 1, 1}) {
+      store().retention().giveUpHistory(1 << 20);
+      store().prune(PruneRequest.reclaimingSpace(MINUTE));
+      assertThat(versions("config/a", "light", "heavy")).containsExactly(2, spared, 1);
+    }
+  }
+
+  @Test
+  void tag_thatHasAKeyAsDeleted_neitherDelaysItsErasureNorLosesIt() {
+    open(RetentionPolicy.DEFAULTS);
+    Key key = Key.of("config/a");
+    write("config/a");
+    long tagged = StoreCommits.commit(store(), new Write(key, null));
+    tag(false);
+    overwrite("config/a", 2);
+
+    assertThat(store().eraser().order(KeyRange.single(key)).tags()).isEmpty();
+
+    assertThat(store().eraser().advance((content, _) -> content))
+        .noneMatch(obstacle -> obstacle.kind() == Erasure.Obstacle.Kind.READER);
+    assertThat(countAt(tagged, CONFIG)).isZero();
+  }
+
+  @Test
+  void tag_whoseDeleteMayBeLost_keepsTheKeysThatWereNotPruned() {
+    open(RetentionPolicy.of(new Retention(1, MINUTE)));
+    write("config/a", "config/b");
+    tag(false);
+    overwrite("config/b", 2);
+    pruneAfter(MINUTE);
+
+    store().holds().releaseInvalid(store().visible().value(), store().retention().safePoints());
+
+    assertThat(
+            KeyRanges.of(CONFIG).minus(store().tags().find(RELEASE, CONFIG).exactKeys()).ranges())
+        .containsExactly(KeyRange.single(Key.of("config/b")));
   }
 
   @Test

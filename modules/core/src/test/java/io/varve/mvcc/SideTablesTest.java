@@ -77,7 +77,13 @@ final class SideTablesTest extends CrashFixture {
     flushAndPrune();
     store().compaction().compact();
 
-    assertThat(storage().stats().liveSstBytes() + storage().stats().memtableBytes())
+    // Only the bounds of the safe points stay, in two rows. Their number is limited.
+    long boundBytes =
+        store().retention().safePoints().byKey().parts().stream()
+            .mapToLong(part -> part.range().first().length())
+            .sum();
+    assertThat(
+            storage().stats().liveSstBytes() + storage().stats().memtableBytes() - 2 * boundBytes)
         .isLessThan(100_000);
     assertThat(rows("expiry/")).isZero();
   }
@@ -152,11 +158,14 @@ final class SideTablesTest extends CrashFixture {
           .containsExactly(atSecond(1_001));
     }
     for (int second : new int[] {1, 2, 301, 302, 1_398, 1_399}) {
-      StoreFailure.expect(
-          ErrorCode.REVISION_PRUNED,
-          () -> store().snapshotEvenIfPruned(atSecond(second)).requireAnyExact());
+      try (Snapshot past = store().snapshotEvenIfPruned(atSecond(second))) {
+        StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> past.get(Key.of("lease")));
+        assertThat(past.get(Key.of("kept0")) != null).isEqualTo(second >= 301);
+      }
     }
-    store().snapshotEvenIfPruned(atSecond(1_400)).requireAnyExact().close();
+    try (Snapshot last = store().snapshotEvenIfPruned(atSecond(1_400))) {
+      last.requireExact(KeyRange.ALL);
+    }
   }
 
   @Test

@@ -18,6 +18,7 @@ import io.varve.store.MvccTransactionManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
+import io.varve.web.json.BoundsJson;
 import io.varve.web.json.Bytes;
 import io.varve.web.json.OffloadableResponse;
 import io.varve.web.limits.Bulkheads;
@@ -102,15 +103,13 @@ final class CommitChangesController {
     KeyRanges readable = KeyRanges.of(request.caller().principal().of(Action.READ).within(range));
     ByteBudget.Share share = request.budget();
     boolean skipsMissing = request.query().flag(DiffRequest.SKIP_MISSING);
-    DiffPage page =
+    ChangesResponse page =
         bulkheads.scan(() -> pools.work(() -> read(commit, readable, skipsMissing, limit, share)));
     headers.set(response, commit);
-    KeyRange rest = page.rest();
-    return new ChangesResponse(
-        DifferenceJson.of(page, true), rest == null ? null : Bytes.of(rest.first()));
+    return page;
   }
 
-  private DiffPage read(
+  private ChangesResponse read(
       Revision commit,
       KeyRanges readable,
       boolean skipsMissing,
@@ -123,7 +122,12 @@ final class CommitChangesController {
           if (!skipsMissing) {
             diff.requireExact(keys);
           }
-          return compare(diff, keys.intersection(diff.exactKeys()), limit, share);
+          DiffPage page = compare(diff, keys.intersection(diff.exactKeys()), limit, share);
+          KeyRange rest = page.rest();
+          return new ChangesResponse(
+              DifferenceJson.of(page, true),
+              rest == null ? null : Bytes.of(rest.first()),
+              BoundsJson.firstOf(keys.minus(diff.exactKeys())));
         });
   }
 
@@ -152,7 +156,12 @@ final class CommitChangesController {
       @Schema(
               description = "The `start` of the next page; omitted on the last page.",
               example = "users/43")
-          @Nullable Bytes next)
+          @Nullable Bytes next,
+      @Schema(
+              description =
+                  "The first 100 ranges, from this page on, that `skipMissing` leaves out; omitted"
+                      + " if there are none.")
+          @Nullable List<BoundsJson> skipped)
       implements OffloadableResponse {
     @Override
     public int itemCount() {

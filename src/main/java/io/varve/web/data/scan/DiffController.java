@@ -7,6 +7,8 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
+import io.varve.model.KeyRanges;
+import io.varve.model.StoreErrors;
 import io.varve.model.Value;
 import io.varve.model.history.DiffPage;
 import io.varve.mvcc.read.SnapshotDiff;
@@ -17,6 +19,7 @@ import io.varve.txn.ReadView;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
+import io.varve.web.json.BoundsJson;
 import io.varve.web.json.OffloadableResponse;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WebLimits;
@@ -152,7 +155,7 @@ final class DiffController {
           new PageToken(
               transactions.storeId(),
               diff.to(),
-              PageToken.diffFrom(diff.from()),
+              PageToken.diffFrom(diff.from(), asked.skipsMissing()),
               /* reverse= */ false,
               asked.whole(),
               page.rest(),
@@ -162,7 +165,11 @@ final class DiffController {
       next = tokens.encode(token, request.caller().principal().id());
     }
     return new DiffResponse(
-        diff.from().value(), diff.to().value(), DifferenceJson.of(page, asked.withValues()), next);
+        diff.from().value(),
+        diff.to().value(),
+        DifferenceJson.of(page, asked.withValues()),
+        next,
+        BoundsJson.firstOf(KeyRanges.of(asked.remaining()).minus(diff.exactKeys())));
   }
 
   /** Streams the differences. Both revisions are held for as long as the client reads. */
@@ -170,12 +177,17 @@ final class DiffController {
   void stream(ApiRequest request, HttpServletResponse response) throws IOException {
     DiffRequest asked = parse(request);
     QueryParameters query = request.query();
+    if (asked.skipsMissing()) {
+      throw StoreErrors.malformed(
+          DiffRequest.SKIP_MISSING,
+          "Only pages list what is skipped. Send Accept: application/json.");
+    }
     long limit = query.has(LIMIT) ? query.count(LIMIT, 1, Integer.MAX_VALUE) : Long.MAX_VALUE;
     Function<SnapshotDiff, Boolean> send =
         diff -> {
           EntryStreamWriter.Source differences =
               (rest, count) -> {
-                DiffPage page = asked.page(diff, rest, count, EntryStreamWriter.STEP_BYTES);
+                DiffPage page = diff.page(rest, count, EntryStreamWriter.STEP_BYTES);
                 return new EntryStreamWriter.Items(
                     DifferenceJson.of(page, asked.withValues()), page.heapBytes(), page.rest());
               };
@@ -239,7 +251,12 @@ final class DiffController {
       @Schema(
               description = "The token for the next page; omitted on the last page.",
               example = "AgCpYwVWpLS56w")
-          @Nullable String nextPageToken)
+          @Nullable String nextPageToken,
+      @Schema(
+              description =
+                  "The first 100 ranges, from this page on, that `skipMissing` leaves out; omitted"
+                      + " if there are none.")
+          @Nullable List<BoundsJson> skipped)
       implements OffloadableResponse {
     @Override
     public int itemCount() {

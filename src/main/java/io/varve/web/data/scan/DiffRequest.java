@@ -68,7 +68,7 @@ record DiffRequest(
         token.remaining(),
         query.has(VALUES) ? query.flag(VALUES) : !token.keysOnly(),
         token.limit(),
-        query.flag(SKIP_MISSING));
+        token.skipsMissing() || query.flag(SKIP_MISSING));
   }
 
   DiffPage page(SnapshotDiff diff, KeyRange rest, int maxKeys, long maxBytes) {

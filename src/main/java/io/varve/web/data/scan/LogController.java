@@ -5,11 +5,13 @@ import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.LogPage;
+import io.varve.model.history.TagName;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.web.auth.Requires;
@@ -19,6 +21,7 @@ import io.varve.web.json.Bytes;
 import io.varve.web.json.OffloadableResponse;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -61,11 +64,11 @@ final class LogController {
               + " newest first. A commit is listed for as long as one of these versions is"
               + " retained. A page may be short or empty; the list ends when `next` is omitted.")
   @ApiParams.Range
+  @ApiErrors(ErrorCode.TAG_NOT_FOUND)
   @Parameter(
       name = "before",
       description =
-          "Returns only commits below this revision. To continue a list, pass its `next`.",
-      schema = @Schema(type = "integer", format = "int64", minimum = "0"),
+          "Returns only commits below this revision or tag. To continue a list, pass its `next`.",
       example = "905")
   @Parameter(
       name = "limit",
@@ -88,10 +91,15 @@ final class LogController {
   LogResponse getLog(ApiRequest request, HttpServletResponse response) {
     QueryParameters query = request.query();
     KeyRange range = query.range();
-    long before = query.number("before", Long.MAX_VALUE);
+
     int limit = query.count("limit", DEFAULT_COMMITS, MAX_COMMITS);
     boolean withRenewals = query.flag("renewals");
     request.caller().requireSome(Action.READ, range);
+    TagName tag = query.tag("before");
+    long before =
+        tag == null
+            ? query.number("before", Long.MAX_VALUE)
+            : transactions.tags().find(tag, range).revision().value();
     KeyRanges readable = request.caller().principal().of(Action.READ);
     KeyRanges keys = KeyRanges.of(readable.within(range));
     Found found =

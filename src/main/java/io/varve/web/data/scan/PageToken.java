@@ -34,6 +34,7 @@ record PageToken(
 
   private static final String SINCE = "since ";
   private static final String DIFF = "diff ";
+  private static final String SKIPPING_DIFF = "skipping diff ";
 
   /** The scope of a {@code changedSince} scan. A page of a plain scan would lack the deletes. */
   static String changesSince(Revision revision) {
@@ -41,13 +42,17 @@ record PageToken(
   }
 
   /** Returns the scope of a diff from {@code revision} to the revision of the token. */
-  static String diffFrom(Revision revision) {
-    return DIFF + revision;
+  static String diffFrom(Revision revision, boolean skipsMissing) {
+    return (skipsMissing ? SKIPPING_DIFF : DIFF) + revision;
+  }
+
+  boolean skipsMissing() {
+    return scope.startsWith(SKIPPING_DIFF);
   }
 
   /** Returns the {@code from} of the diff, or null if this is the token of another request. */
   @Nullable Revision diffFrom() {
-    return revisionAfter(DIFF);
+    return revisionAfter(skipsMissing() ? SKIPPING_DIFF : DIFF);
   }
 
   /** Returns the {@code changedSince} of the scan, or null if it has none. */

@@ -52,10 +52,12 @@ final class KubernetesObjectTest {
   }
 
   @Test
-  void cutOrEncryptedValue_isNoObject() {
+  void cutValue_isNoObject_andAnEncryptedValueNamesItsKey() {
     byte[] whole = stored("Pod", "shop", "web:2");
 
     assertThat(KubernetesObject.of(Arrays.copyOf(whole, whole.length - 1))).isNull();
-    assertThat(KubernetesObject.of("k8s:enc:aescbc:v1:key1:".getBytes(ISO_8859_1))).isNull();
+    assertThat(KubernetesObject.of("k8s:enc:aescbc:v1:key1:".getBytes(ISO_8859_1)))
+        .extracting(KubernetesObject::title)
+        .isEqualTo("Encrypted with aescbc:v1:key1");
   }
 }

@@ -38,13 +38,16 @@ public final class ErasureSurvey {
   }
 
   private void count(VersionWalk.Version version) {
+    if (version.isDelete()) {
+      return;
+    }
     if (version.successor() <= upTo) {
-      oldValues += version.isDelete() ? 0 : 1;
+      oldValues++;
       holdsByRevision.subMap(version.revision(), version.successor()).values().stream()
           .flatMap(List::stream)
           .filter(hold -> hold.exactKeys().contains(version.key()))
           .forEach(hold -> affected.put(hold.id(), hold));
-    } else if (version.revision() <= upTo && !version.isDelete()) {
+    } else if (version.revision() <= upTo) {
       currentValues++;
     }
   }

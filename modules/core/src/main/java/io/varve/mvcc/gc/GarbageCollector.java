@@ -44,13 +44,15 @@ public final class GarbageCollector {
    * @param orders the order of the request, or else the logged orders
    * @param logUpTo the revision up to which {@link LogTrimPolicy#PRUNED} trims the log
    * @param maxHistoryBytes the size limit of history
+   * @param isShortOfSpace whether the disk or the store is full, and history must make room
    */
   public record Work(
       RetentionPolicy policy,
       RangeMap<PruneRule> rules,
       List<PruneOrder> orders,
       long logUpTo,
-      long maxHistoryBytes) {}
+      long maxHistoryBytes,
+      boolean isShortOfSpace) {}
 
   /**
    * Continues from the progress that is stored.
@@ -88,7 +90,7 @@ public final class GarbageCollector {
             maxHeapBytes / 2,
             key -> memTables.view().hasVersion(key),
             temporary);
-    this.heavy = new HeavyRanges(storage);
+    this.heavy = new HeavyRanges(storage, pruneProgress);
     this.pruner = new VersionPruner(storage, pruneProgress, step);
     this.oneTime = new OneTimePrune(safePoint.meta(), pruneProgress, step);
     this.commitSweep = new CommitSweep(storage, safePoint.snapshots(), lost);
@@ -147,11 +149,16 @@ public final class GarbageCollector {
     oneTime.accept(work.orders());
     pruneProgress.useTemporaryKeys(step.temporary());
     boolean complete =
-        heavy.measure(work.rules(), work.maxHistoryBytes(), step.flushed().getAsLong(), run);
+        heavy.measure(
+            work.rules(),
+            work.maxHistoryBytes(),
+            step.flushed().getAsLong(),
+            work.isShortOfSpace(),
+            run);
     complete &= pruner.prune(heavy.limit(work.rules()), run.restart(request.budget()));
     complete &= oneTime.resume(work.policy(), run.restart(request.budget()));
     changes.countRemoved(run.versions());
-    complete &= request.retention() == null || !oneTime.hasUnfinished();
+    complete &= request.retention() == null || !oneTime.hasUnfinished(request.keys());
     complete &= !request.clearsLog() || logTrimmer.isTrimmedUpTo(work.orders().getFirst().cutoff());
     complete &=
         step.expiries().sweep(step.flushed(), run.restart(request.budget())::yieldAndCheckTime);

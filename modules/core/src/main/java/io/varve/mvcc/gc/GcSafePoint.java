@@ -40,9 +40,7 @@ public record GcSafePoint(StoreMeta meta, StoreFormat format, SnapshotRegistry s
         highest <= visible, "a safe point must not exceed the visible revision", visible, highest);
     SafePoints raised = current().raise(needed).bounded();
     if (!raised.equals(current())) {
-      if (raised.byKey().parts().size() > 1) {
-        format.raiseForHistory(); // only then can there be a hold of some of the keys
-      }
+
       meta.writeSafePoints(raised);
     }
     return snapshots.raise(raised);

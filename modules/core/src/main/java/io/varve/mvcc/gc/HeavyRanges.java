@@ -41,10 +41,17 @@ final class HeavyRanges {
   }
 
   private record Scan(
-      RangeMap<Long> cutoffs, VersionWalk walk, RangeSummary bytes, Set<KeyRange> erased) {
-    boolean step() {
+      RangeMap<Long> cutoffs,
+      VersionWalk walk,
+      RangeSummary bytes,
+      Set<KeyRange> erased,
+      boolean isRepeated) {
+    boolean step(PruneRun run) {
       return walk.step(
           version -> {
+            if (version.isNewest()) {
+              run.countKey();
+            }
             if ((version.isDelete() || !version.isNewest()) && cutoffs.get(version.key()) > 0) {
               bytes.add(version.key(), version.bytes());
             }
@@ -53,9 +60,11 @@ final class HeavyRanges {
   }
 
   private final StorageService storage;
+  private final PruneProgress progress;
   private @Nullable Scan scan;
 
-  HeavyRanges(StorageService storage) {
+  HeavyRanges(StorageService storage, PruneProgress progress) {
+    this.progress = progress;
     this.storage = storage;
   }
 
@@ -71,14 +80,30 @@ final class HeavyRanges {
         });
   }
 
-  /** Measures the history if a cutoff by size has risen. Returns false if the time ran out. */
-  boolean measure(RangeMap<PruneRule> rules, long maxHistoryBytes, long flushed, PruneRun run) {
-    Scan current = scan == null ? beginIfDue(rules, flushed) : scan;
+  /**
+   * Measures the history if a cutoff by size has risen. Returns false if the time ran out.
+   *
+   * @param isShortOfSpace whether to measure again for the last cutoff, which halves what it has
+   *     spared
+   */
+  boolean measure(
+      RangeMap<PruneRule> rules,
+      long maxHistoryBytes,
+      long flushed,
+      boolean isShortOfSpace,
+      PruneRun run) {
+    Scan current =
+        scan == null
+            ? beginIfDue(
+                rules,
+                flushed,
+                isShortOfSpace && sparedBytes() > HistorySizeLimit.bytesToSpare(0, maxHistoryBytes))
+            : scan;
     if (current == null) {
       return true;
     }
     scan = null; // a step that has failed cannot be repeated
-    while (current.step()) {
+    while (current.step(run)) {
       if (!run.yieldAndCheckTime()) {
         scan = current;
         return false;
@@ -91,21 +116,38 @@ final class HeavyRanges {
         new Measured(
             current.cutoffs.valuesIn(KeyRange.ALL).toList(),
             KeyRanges.of(beyondShare(parts, spared).toList()).union(KeyRanges.of(current.erased))));
+    if (current.isRepeated) {
+      cutRanges()
+          .forEach(
+              range ->
+                  progress.update(range.id, new StorageBatch(), now -> now.isMeasured = false));
+    }
     return true;
   }
 
-  private @Nullable Scan beginIfDue(RangeMap<PruneRule> rules, long flushed) {
+  /** Returns the ranges whose retained versions a cut has left behind. */
+  private Stream<RangeProgress> cutRanges() {
+    return progress.ranges().stream().filter(range -> range.removedTo >= range.position);
+  }
+
+  private long sparedBytes() {
+    return cutRanges().mapToLong(range -> range.retainedBytes).sum();
+  }
+
+  private @Nullable Scan beginIfDue(RangeMap<PruneRule> rules, long flushed, boolean isWanted) {
     RangeMap<Long> cutoffs = rules.withValues(i -> rules.parts().get(i).value().cutoff().bySize());
     Measured measured = read();
     boolean hasRisen =
         IntStream.range(0, cutoffs.parts().size())
             .anyMatch(i -> cutoffs.parts().get(i).value() > measured.cutoffOf(i));
-    return hasRisen && cutoffs.valuesIn(KeyRange.ALL).allMatch(cutoff -> cutoff <= flushed)
+    return (hasRisen || isWanted)
+            && cutoffs.valuesIn(KeyRange.ALL).allMatch(cutoff -> cutoff <= flushed)
         ? new Scan(
             cutoffs,
             new VersionWalk(new VersionTables(storage), KeyRange.ALL),
             RangeSummary.ofSums(),
-            new HashSet<>())
+            new HashSet<>(),
+            !hasRisen)
         : null;
   }
 

@@ -31,10 +31,15 @@ public record HistorySizeLimit(
   private static final double MIN_SPARED = 0.01;
   private static final double MAX_SPARED = 0.35;
 
+  /** What stays spared on a full disk, unless that is above {@link #MIN_SPARED} of the bound. */
+  private static final long MIN_SPARED_BYTES = 1 << 20;
+
   /** Returns the bytes that the light prefixes share, and that a cut of some history spares. */
   static long bytesToSpare(long historyBytes, long maxBytes) {
     return Math.clamp(
-        historyBytes / 2, (long) (MIN_SPARED * maxBytes), (long) (MAX_SPARED * maxBytes));
+        historyBytes / 2,
+        Math.min(MIN_SPARED_BYTES, (long) (MIN_SPARED * maxBytes)),
+        (long) (MAX_SPARED * maxBytes));
   }
 
   /**

@@ -123,9 +123,9 @@ final class OneTimePrune {
     return !progress.isHeldBack;
   }
 
-  /** Whether an order is left for a later run, or waits for a snapshot. */
-  boolean hasUnfinished() {
-    return !read().unfinished.isEmpty();
+  /** Whether an order for one of these keys is left for a later run, or waits for a snapshot. */
+  boolean hasUnfinished(KeyRange keys) {
+    return read().unfinished.stream().anyMatch(progress -> progress.order.keys().touch(keys));
   }
 
   private boolean finishPass(Progress from, KeyRanges allowed, Orders stored, PruneRun run) {

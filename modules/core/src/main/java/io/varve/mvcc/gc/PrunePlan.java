@@ -47,6 +47,9 @@ final class PrunePlan {
   /** The safe points that the removals require. */
   final RangeSummary safePoints = RangeSummary.ofMaxima();
 
+  /** Whether a snapshot keeps a value, and not only tombstones. */
+  boolean holdsValues;
+
   /** By how much {@link RangeProgress#retainedBytes} changes. */
   long retainedBytes;
 
@@ -188,6 +191,7 @@ final class PrunePlan {
     retainedBytes +=
         successor > task.count().above() && successor <= task.count().upTo() ? bytes : 0;
     if (filter.heldBy() != 0) {
+      holdsValues |= !VersionValueCodec.isTombstone(value);
       held.add(new HeldKeyTable.HeldKey(filter.heldBy(), key, successor));
     }
   }

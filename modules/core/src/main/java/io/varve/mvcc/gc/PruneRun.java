@@ -53,6 +53,14 @@ final class PruneRun {
     bytes += removals.range().bytes();
   }
 
+  /**
+   * Counts a key that was only measured. That is progress too, for which the next run follows at
+   * once.
+   */
+  void countKey() {
+    keys++;
+  }
+
   long keys() {
     return keys;
   }

@@ -81,7 +81,7 @@ record PruneStep(
    * The result of evaluating some keys.
    *
    * @param retainedBytes the change of the retained bytes, according to the {@link Count}
-   * @param isHeldBack whether a version was kept only because of a snapshot
+   * @param isHeldBack whether a value was kept only because of a snapshot
    */
   record Result(long retainedBytes, boolean isHeldBack) {}
 
@@ -117,7 +117,7 @@ record PruneStep(
         }
         run.count(plan.position().index() - at.index(), plan.removals);
         retainedBytes += plan.retainedBytes;
-        isHeldBack |= !plan.held.isEmpty();
+        isHeldBack |= plan.holdsValues;
         plan.held.forEach(onHeld);
         at = plan.position();
       }

@@ -2,9 +2,11 @@ package io.varve.mvcc.schema;
 
 import io.varve.log.codec.FieldReader;
 import io.varve.log.codec.FieldWriter;
+import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
+import io.varve.model.Value;
 import io.varve.model.history.Erasure;
 import io.varve.model.status.LostRevisions;
 import io.varve.storage.ColumnFamily;
@@ -13,10 +15,12 @@ import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers which versions each erasure has removed, so that a restore can remove them from an
@@ -76,11 +80,10 @@ public record ErasureLedger(StorageService storage) {
     }
     var rows = new Rows(storage);
     var walk = new VersionWalk(new VersionTables(source), erasure.range());
+    var isSpared = new Spared(source, erasure.upTo());
     Consumer<VersionWalk.Version> spare =
         version -> {
-          if (!version.isDelete()
-              && version.revision() <= added.upTo
-              && version.successor() > added.upTo) {
+          if (isSpared.test(version)) {
             rows.put(sparedKey(added, version), new byte[0]);
           }
         };
@@ -131,7 +134,7 @@ public record ErasureLedger(StorageService storage) {
     return all;
   }
 
-  /** Whether a version is known to have been current at an erasure. */
+  /** Whether the value of a version is known to have been current at an erasure. */
   public boolean wasSpared(Known erasure, VersionWalk.Version version) {
     return storage.get(ColumnFamily.META, sparedKey(erasure, version)) != null;
   }
@@ -165,6 +168,41 @@ public record ErasureLedger(StorageService storage) {
       for (rows.seek(prefix); rows.valid(); rows.next()) {
         action.accept(rows.key(), rows.value());
       }
+    }
+  }
+
+  /**
+   * Finds the current versions in a walk, and the versions just before them that have the same
+   * bytes, such as those of a renewed key.
+   */
+  private static final class Spared {
+    private final StorageService storage;
+    private final long upTo;
+    private boolean wasSpared;
+
+    Spared(StorageService storage, long upTo) {
+      this.storage = storage;
+      this.upTo = upTo;
+    }
+
+    boolean test(VersionWalk.Version version) {
+      Key key = version.key();
+      wasSpared =
+          !version.isDelete()
+              && version.revision() <= upTo
+              && (version.successor() > upTo
+                  || (wasSpared
+                      && Arrays.equals(
+                          bytesOf(key, version.revision()), bytesOf(key, version.successor()))));
+      return wasSpared;
+    }
+
+    private byte @Nullable [] bytesOf(Key key, long revision) {
+      Value value = VersionTables.exactly(storage, key, revision);
+      if (value != null && value.isRenewal()) {
+        value = VersionTables.exactly(storage, key, value.renewedRevision());
+      }
+      return value == null ? null : value.array();
     }
   }
 

@@ -4,6 +4,7 @@ import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.log.Write;
 import io.varve.model.StoreErrors;
+import io.varve.model.history.Hold;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -93,10 +94,16 @@ public final class StoreFormat {
       raiseForHistory();
     } else if (change instanceof LogRecord.ErasureOrder) {
       raiseTo(ERASURES);
-    } else if (change instanceof LogRecord.HoldChange held
-        && held.hold() != null
-        && held.hold().isTag()) {
+    } else if (change instanceof LogRecord.HoldChange held && held.hold() != null) {
+      raiseFor(held.hold());
+    }
+  }
+
+  private void raiseFor(Hold hold) {
+    if (hold.isTag()) {
       raiseTo(COORDINATION);
+    } else if (hold.isPartial()) {
+      raiseForHistory();
     }
   }
 
