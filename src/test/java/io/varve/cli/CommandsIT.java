@@ -637,7 +637,7 @@ final class CommandsIT {
   }
 
   @Test
-  void pipedDumpOfKeysAlone_blanksNoValue() {
+  void pipedDumpOfKeysAlone_blanksNoValue_unlessAsked() {
     String keys = "{\"key\":\"Ymxhbms=\"},".repeat(30_000);
     client.put("blank", "kept");
     Ended ended =
@@ -645,6 +645,14 @@ final class CommandsIT {
             "{\"kvs\":[" + keys + "{\"key\":\"eA==\"}]}", "import", "--from", "etcd", "-");
     assertThat(ended.err()).contains("--keys-only");
     assertThat(shell.run("get", "blank").out()).startsWith("kept");
+    var _ =
+        shell.runWith(
+            "{\"kvs\":[" + keys + "{\"key\":\"Ymxhbms=\"}]}",
+            "import",
+            "--from=etcd",
+            "--empty-values",
+            "-");
+    assertThat(client.get("blank").orElseThrow().value().text()).isEmpty();
     assertThat(shell.run("del", "blank").code()).isZero();
   }
 
@@ -725,7 +733,7 @@ final class CommandsIT {
           revert --revision 0                   | or --whole to revert every key
           revert --prefix users/ --whole --revision 0    | or --whole to revert every key
           revert --prefix users/                | either --revision or --at
-          revert --prefix users/ --revision 0 --at 10m   | either --revision or --at
+          revert --prefix users/ --revision 0 --at 10m   | --revision or --at, not both
           revert --prefix users/ --at yesterday | is not a time. Write 10m
           revert --prefix users/ --at 10d       | it began at
           revert --prefix users/ --at 10d --in-parts     | it began at

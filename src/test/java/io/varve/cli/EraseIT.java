@@ -187,10 +187,8 @@ final class EraseIT {
     assertThat(secret.filesIn(home(0))).isEmpty();
     CommandLineRunner.Ended shown = run(0, "show " + mistake);
     assertThat(shown.out()).contains("+ config/limit\t0");
-    assertThat(shown.err()).contains("pruned or erased are not shown");
-    assertThat(run(0, "revert --commit " + mistake).err()).contains("add --whole");
-    assertThat(run(0, "revert --whole --commit " + mistake).out())
-        .contains("revertedTo: " + limited);
+    assertThat(shown.err()).isEmpty();
+    assertThat(run(0, "revert --commit " + mistake).out()).contains("revertedTo: " + limited);
   }
 
   @Test

@@ -178,7 +178,7 @@ final class RetentionIT {
     JsonNode hold =
         post("root", "/v1/admin/holds", "{'ttl':'PT1H','revision':" + first + "}").json();
     assertThat(hold.get("ranges"))
-        .hasToString("[{\"end\":\"sessions/\"},{\"start\":\"sessions0\"}]");
+        .hasToString("[{\"end\":\"sessions/1\"},{\"start\":\"sessions/1\\u0000\"}]");
     api.delete(
         "/v1/admin/holds/" + hold.get("id").asString(), "Authorization", "Bearer " + token("root"));
   }

@@ -75,7 +75,6 @@ final class RemovedSettingsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "varve.etcd.max-txn-ops, more than 128 operations",
     "VARVE_EVM_BLOCK_COINBASE, the zero address",
     "varve.sync.west.url, varve.mirrors.*",
     "varve.sync[eu.east].url[0], varve.mirrors.*",

@@ -172,10 +172,7 @@ final class AccessRequests {
     if (revision == 0) {
       return get("/v1/log", JSON, List.of(some));
     }
-    String key = key();
-    return random.nextBoolean()
-        ? get(path, JSON, List.of(some))
-        : get(path + "?key=" + key, JSON, List.of(some, new Need(Action.READ, single(key))));
+    return get(random.nextBoolean() ? path : "/v1/tags", JSON, List.of(some));
   }
 
   private Draft history() {

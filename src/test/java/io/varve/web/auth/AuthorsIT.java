@@ -183,24 +183,23 @@ final class AuthorsIT {
         "/v1/revisions/" + send("PUT", "/v1/kv/theirs", "1", "Varve-Message", "secret").revision();
     String time = get(TENANT, mine).json().get("time").asString();
     assertAttributed(get(TENANT, mine).json(), "shown");
-    assertThat(get(TENANT, theirs + "?key=mine/a").body())
-        .contains("time")
-        .doesNotContain("ada", "secret");
+    assertThat(get(TENANT, theirs).body()).contains("time").doesNotContain("ada", "secret");
 
     send("PUT", "/v1/kv/mine/b", "2".repeat(100_000)); // the log is trimmed a full file at a time
     send("POST", "/v1/admin/flush", "");
     send("POST", "/v1/admin/prune", "");
 
     assertAttributed(get(ADA, theirs).json(), "secret");
-    JsonNode left = get(TENANT, mine + "?key=mine/a").json();
-    assertThat(left.propertyNames()).containsExactly("revision", "time", "author", "message");
+    JsonNode left = get(TENANT, mine).json();
+    assertThat(left.propertyNames())
+        .containsExactly("revision", "time", "author", "message", "operations");
     assertThat(left.get("time").asString())
         .startsWith(time.substring(0, "2026-01-01T00:00:00".length()));
     assertAttributed(left, "shown");
     assertAttributed(get(TENANT, "/v1/history?key=mine/a").json().at("/versions/0"), "shown");
-    assertThat(List.of(mine, mine + "?key=mine/b", theirs, theirs + "?key=mine/a"))
-        .allSatisfy(path -> assertThat(get(TENANT, path).status()).as(path).isEqualTo(410));
-    assertThat(get(TENANT, theirs + "?key=theirs").status()).isEqualTo(403);
+    assertThat(get(TENANT, theirs).body())
+        .contains("time")
+        .doesNotContain("ada", "secret", "theirs");
   }
 
   @Test

@@ -250,7 +250,8 @@ final class KvIT {
                 "Revision is pruned",
                 "Revision "
                     + first
-                    + " is pruned; the oldest revision that can be read without a hold is "
+                    + " is pruned or erased for the key pruned; the oldest revision that can be"
+                    + " read without a hold or a tag is "
                     + second
                     + ". The history of a key may still list older versions.",
                 "/v1/kv/pruned")
@@ -263,7 +264,7 @@ final class KvIT {
       delimiter = '|',
       value = {
         "revision=1&at=2026-01-01T00:00:00Z | at | Give revision or at, not both.",
-        "revision=x | revision | This must be a decimal number of at most 18 digits.",
+        "revision=1x | revision | This must be a decimal number of at most 18 digits.",
         "revision=-1 | revision | This must be a decimal number of at most 18 digits.",
         "revision= | revision | This must be a decimal number of at most 18 digits.",
         "revision=9007199254740992 | revision | A revision is at most 2^53 - 1.",

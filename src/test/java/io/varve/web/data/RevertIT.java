@@ -194,8 +194,8 @@ final class RevertIT {
           {'start':'','end':'z','revision':0}                           | This is empty
           {'prefix':'','end':'z','revision':0}                          | not both
           {'prefix':'PREFIX/','whole':true,'revision':0}                | leave out prefix
-          {'prefix':'PREFIX/'}                                          | either revision or at
-          {'prefix':'PREFIX/','revision':0,'at':'2020-01-01T00:00:00Z'} | either revision or at
+          {'prefix':'PREFIX/'}                                          | revision, tag
+          {'prefix':'PREFIX/','revision':0,'at':'2020-01-01T00:00:00Z'} | revision, tag
           {'prefix':'PREFIX/','at':'10m'}                               | must be a time such as
           {'prefix':'PREFIX/','at':'2999-01-01T00:00:00Z'}              | Revert to an earlier state
           {'prefix':'PREFIX/','revision':999999999}                     | Revert to an earlier state

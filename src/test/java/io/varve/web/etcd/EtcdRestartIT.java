@@ -118,8 +118,7 @@ final class EtcdRestartIT {
       assertThat(etcd.range(below("busy").setRevision(start)).getKvs(0).getValue())
           .isEqualTo(bytes("one"));
       assertThat(firstCommitOverHttp(node, "quiet", start)).isEqualTo(first);
-      assertThatThrownBy(() -> firstCommitOverHttp(node, "busy", start))
-          .hasMessageContaining("REVISION_PRUNED");
+      assertThat(firstCommitOverHttp(node, "busy", start)).isEqualTo(revisionOf(live.getFirst()));
     }
   }
 

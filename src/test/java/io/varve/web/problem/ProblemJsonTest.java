@@ -7,6 +7,7 @@ import io.varve.model.ErrorCode;
 import io.varve.model.HistoryErrors;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.LimitErrors;
 import io.varve.model.MirrorErrors;
 import io.varve.model.MirroredRange;
@@ -52,6 +53,7 @@ final class ProblemJsonTest {
           Map.entry(Key.class, KEY),
           Map.entry(Object.class, "revision 7"),
           Map.entry(KeyRange.class, KeyRange.single(KEY)),
+          Map.entry(KeyRanges.class, KeyRanges.ALL),
           Map.entry(
               List.class,
               List.of(new Conflict(KEY, ConflictKind.RANGE, REVISION, REVISION, "id", "label"))),

@@ -308,8 +308,8 @@ final class WatchIT {
       value = {
         "after=99999999 | 400 | REVISION_IN_FUTURE",
         "after=1111111111111111-1 | 410 | REVISION_LOST",
-        "after=x-1 | 400 | MALFORMED_REQUEST",
-        "after=soon | 400 | MALFORMED_REQUEST",
+        "after=1x-1 | 400 | MALFORMED_REQUEST",
+        "after=soon | 404 | TAG_NOT_FOUND",
         "after=1&snapshot=true | 400 | MALFORMED_REQUEST",
         "key=a&prefix=b | 400 | MALFORMED_REQUEST",
         "progress=PT0.5S | 400 | MALFORMED_REQUEST",

@@ -177,6 +177,10 @@ final class TransferCommands {
                       + " export.")
           boolean noEndMark,
       @Option(
+              names = "--empty-values",
+              description = "Accept a dump of etcd whose values are all empty.")
+          boolean takesEmptyDumps,
+      @Option(
               names = "--etcd-api",
               description =
                   "With --from etcd, import into the server's etcd API, including versions and"
@@ -195,7 +199,9 @@ final class TransferCommands {
     Path file = source == null || source.equals("-") || isAddress ? null : Path.of(source);
     EntryFormat format = chosen == null ? EntryFormat.of(file) : chosen;
     NodeLimits limits = context.admin().limits();
-    var skipped = new SkippedEntries(limits.keyBytes(), limits.valueBytes());
+    var skipped =
+        new SkippedEntries(limits.keyBytes(), limits.valueBytes())
+            .takingEmptyDumps(takesEmptyDumps);
     Path regular = file != null && Files.isRegularFile(file) ? file.toRealPath() : null;
     String storeId = context.admin().storeId();
     if (isForEtcdApi) {

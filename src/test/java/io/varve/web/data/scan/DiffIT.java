@@ -180,7 +180,7 @@ final class DiffIT {
       textBlock =
           """
           diff?to=0                                                     | is required
-          diff?from=yesterday                                           | a revision, or a time
+          diff?from=1day                                                | a revision, a tag, or a time
           diff?from=2999-01-01T00:00:00Z                                | is in the future
           diff?from=0&to=999999999                                      | does not exist yet
           diff?from=NEWEST&to=0                                         | Swap the two

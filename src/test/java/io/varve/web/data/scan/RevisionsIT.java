@@ -99,25 +99,14 @@ final class RevisionsIT {
 
   /** The log is trimmed a file at a time: this needs one that is full. */
   @Test
-  void revision_thatIsTrimmed_isGone() {
+  void revision_thatIsTrimmed_isTheSame() {
     long first = api.put("/v1/kv/trim", "1").revision();
+    String logged = api.get("/v1/revisions/" + first).body();
     long second = api.put("/v1/kv/trim", "2".repeat(100_000)).revision();
     api.flush();
-    api.post("/v1/admin/prune", "");
-    assertThat(api.get("/v1/revisions/" + second).status()).isEqualTo(200);
-    assertProblem(
-        api.get("/v1/revisions/" + first),
-        Problem.of(
-                410,
-                "REVISION_PRUNED",
-                "Revision is pruned",
-                "The log record of revision "
-                    + first
-                    + " was trimmed; the oldest available revision is "
-                    + second
-                    + ". Reads and changedSince do not need the log, and may still work.",
-                "/v1/revisions/" + first)
-            .with("\"requested\":" + first + ",\"oldestRevision\":" + second));
+    assertThat(api.post("/v1/admin/prune", "").json().get("logTrimmedToRevision").asLong())
+        .isEqualTo(second);
+    assertThat(api.get("/v1/revisions/" + first).body()).isEqualTo(logged);
   }
 
   @Test

@@ -6,9 +6,11 @@ import io.varve.cli.output.ExitCode;
 import io.varve.client.VarveOperation;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -40,14 +42,20 @@ final class EtcdDumpReader implements EntrySource, EtcdSource {
    */
   private final ObjectNode summary = CommandOutput.object();
 
+  /**
+   * The entries that were read but not yet returned. Entries are held back until an entry with a
+   * value is found, so that a keys-only dump writes nothing.
+   */
+  private final Queue<JsonNode> read = new ArrayDeque<>();
+
   private boolean isInEntries;
   private long entries;
   private boolean hasValues;
-  private byte[] firstKey = {};
 
   EtcdDumpReader(InputStream in, SkippedEntries skipped) {
     this.parser = StrictJsonReader.open(in);
     this.skipped = skipped;
+    this.hasValues = skipped.takesEmptyDumps();
     require(
         StrictJsonReader.skip(parser, JsonToken.START_OBJECT), "The input is not a JSON object.");
     isInEntries = readSummary();
@@ -113,30 +121,22 @@ final class EtcdDumpReader implements EntrySource, EtcdSource {
     return new End(revision(), false);
   }
 
-  /** Returns the next entry, or null after the last. */
   private @Nullable JsonNode poll() {
-    if (!skipToEntry()) {
-      return null;
-    }
-    JsonNode kv = StrictJsonReader.object(StrictJsonReader.take(parser), FIELDS);
-    var _ = StrictJsonReader.text(kv, "key");
-    firstKey = entries++ == 0 ? decode(kv, "key") : firstKey;
-    hasValues |= kv.hasNonNull("value");
-    return kv;
-  }
-
-  private boolean skipToEntry() {
-    while (isInEntries && StrictJsonReader.skip(parser, JsonToken.END_ARRAY)) {
-      isInEntries = readSummary();
-      if (!hasValues && entries > 1) {
-        skipped.changed(
-            "Empty like all values of the dump, which --keys-only also causes", firstKey, entries);
+    while (isInEntries && (read.isEmpty() || !hasValues)) {
+      if (StrictJsonReader.skip(parser, JsonToken.END_ARRAY)) {
+        isInEntries = readSummary();
+      } else {
+        JsonNode kv = StrictJsonReader.object(StrictJsonReader.take(parser), FIELDS);
+        var _ = StrictJsonReader.text(kv, "key");
+        entries++;
+        hasValues |= kv.hasNonNull("value");
+        read.add(kv);
       }
     }
     if (!isInEntries) {
       requireComplete();
     }
-    return isInEntries;
+    return read.poll();
   }
 
   private static byte[] decode(JsonNode kv, String field) {
@@ -152,6 +152,10 @@ final class EtcdDumpReader implements EntrySource, EtcdSource {
     require(
         !summary.has("more") || !summary.get("more").booleanValue(),
         "The dump ends after " + entries + " keys, and says that there are more.");
+    require(
+        hasValues || entries <= 1,
+        "The dump has no values, as with --keys-only. If its values are really all empty, add"
+            + " --empty-values.");
   }
 
   private static void require(boolean holds, String fact) {

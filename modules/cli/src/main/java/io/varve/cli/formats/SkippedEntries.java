@@ -18,6 +18,7 @@ public final class SkippedEntries {
   private final long maxValueBytes;
   private final Map<String, Finding> findings = new TreeMap<>();
   private long leftOut;
+  private boolean takesEmptyDumps;
 
   public SkippedEntries(long maxKeyBytes, long maxValueBytes) {
     this.maxKeyBytes = maxKeyBytes;
@@ -25,14 +26,10 @@ public final class SkippedEntries {
   }
 
   void changed(String how, byte[] key) {
-    changed(how, key, 1);
-  }
-
-  void changed(String how, byte[] firstKey, long entries) {
     findings.merge(
         how,
-        new Finding(entries, KeyEscaping.writeLine(firstKey)),
-        (before, _) -> new Finding(before.entries + entries, before.first));
+        new Finding(1, KeyEscaping.writeLine(key)),
+        (before, _) -> new Finding(before.entries + 1, before.first));
   }
 
   /** Returns the operation that writes this entry, or null if the server would refuse it. */
@@ -53,7 +50,20 @@ public final class SkippedEntries {
 
   /** Returns a new, empty counter with the same limits. */
   public SkippedEntries empty() {
-    return new SkippedEntries(maxKeyBytes, maxValueBytes);
+    return new SkippedEntries(maxKeyBytes, maxValueBytes).takingEmptyDumps(takesEmptyDumps);
+  }
+
+  /**
+   * Sets whether a dump of etcd may have only empty values, and returns this object. Such a dump
+   * looks like one of {@code --keys-only}, whose import would blank the existing values.
+   */
+  public SkippedEntries takingEmptyDumps(boolean takes) {
+    takesEmptyDumps = takes;
+    return this;
+  }
+
+  boolean takesEmptyDumps() {
+    return takesEmptyDumps;
   }
 
   /** Returns the size limits that decide which entries are skipped, as text. */
