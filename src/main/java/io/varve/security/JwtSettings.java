@@ -39,8 +39,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     writer may write fewer keys than it may read
  * @param prefixesRequired whether a token needs the prefixes claim to access keys. If false, a
  *     token without that claim may access all keys
- * @param clockSkew tolerated difference between the clock of this server and the clock of the
- *     issuer
  */
 public record JwtSettings(
     @Nullable String issuerUri,
@@ -53,15 +51,16 @@ public record JwtSettings(
     @Nullable String rolesPrefix,
     @DefaultValue("varve_prefixes") String prefixesClaim,
     @DefaultValue("varve_write_prefixes") String writePrefixesClaim,
-    @DefaultValue("true") boolean prefixesRequired,
-    @DefaultValue("60s") Duration clockSkew) {
+    @DefaultValue("true") boolean prefixesRequired) {
   static final String PREFIX = SecurityProperties.PREFIX + ".jwt";
 
   private static final String ALGORITHMS =
       "RS256, RS384, RS512, PS256, PS384, PS512, ES256, ES384 and ES512";
   private static final Set<String> KNOWN_ALGORITHMS =
       Set.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512");
-  private static final Duration MAX_SKEW = Duration.ofMinutes(10);
+
+  /** How far the clock of an issuer may differ, as in Spring Security's default. */
+  private static final Duration CLOCK_SKEW = Duration.ofSeconds(60);
 
   /**
    * Throws {@link SecuritySettingsException} if tokens cannot be verified with these settings,
@@ -90,11 +89,6 @@ public record JwtSettings(
       throw new SecuritySettingsException(
           "One of the *-claim settings below " + prefix + " is blank.",
           "Set it to the name of a claim, or remove it for the default.");
-    }
-    if (clockSkew.isNegative() || clockSkew.compareTo(MAX_SKEW) > 0) {
-      throw new SecuritySettingsException(
-          "The setting " + prefix + ".clock-skew is not between 0 and 10 minutes.",
-          "Remove it, and synchronize the clocks of both machines with NTP.");
     }
   }
 
@@ -185,7 +179,7 @@ public record JwtSettings(
                 accepted,
                 monitor.add(new JwksCache(new JwksFetcher(issuerUri, keys), System::nanoTime)))
             : onlyKey(PublicKeyFile.read(publicKeyLocation, prefix), accepted),
-        new JwtClaimsValidator(issuerUri, new HashSet<>(audiences), clockSkew, clock),
+        new JwtClaimsValidator(issuerUri, new HashSet<>(audiences), CLOCK_SKEW, clock),
         new JwtPrincipalMapper(this, idPrefix));
   }
 

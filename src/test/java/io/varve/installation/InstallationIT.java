@@ -159,7 +159,8 @@ final class InstallationIT {
 
   @Test
   void nginx_passesALargeBulkLoad() {
-    String value = "v".repeat(10_000);
+    String value = "v".repeat(100_000); // more than the buffers of the sockets hold
+
     try (VarveClient varve = installation.client(Account.DATA)) {
       var _ =
           varve.bulkLoad(

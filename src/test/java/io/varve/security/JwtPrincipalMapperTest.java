@@ -7,7 +7,6 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +33,7 @@ final class JwtPrincipalMapperTest {
         rolesPrefix,
         "prefixes",
         "writePrefixes",
-        prefixesRequired,
-        Duration.ZERO);
+        prefixesRequired);
   }
 
   private static Principal principal(JwtSettings claims, Map<String, Object> told) {

@@ -51,7 +51,7 @@ final class JwtSettingsTest {
     settings.check(JwtSettings.PREFIX);
     assertThat(settings.describe()).isEqualTo("https://issuer.example.com/realm");
     assertThat(settings.algorithms()).containsExactly("RS256", "ES256");
-    assertThat(settings.clockSkew()).hasSeconds(60);
+
     assertThat(settings.prefixesRequired()).isTrue();
     assertThatCode(
             () ->
@@ -108,12 +108,6 @@ final class JwtSettingsTest {
       strings = {"principal-claim=", "roles-claim= ", "prefixes-claim=", "write-prefixes-claim="})
   void blankClaim_isRefused(String setting) {
     assertRefused("is blank", ISSUER, AUDIENCE, setting);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"-1s", "601s"})
-  void clockThatIsFarOff_isRefused(String skew) {
-    assertRefused("clock-skew is not between", ISSUER, AUDIENCE, "clock-skew=" + skew);
   }
 
   @ParameterizedTest

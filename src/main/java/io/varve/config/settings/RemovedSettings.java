@@ -83,15 +83,22 @@ final class RemovedSettings {
           entry("varve.watch.catch-up-bytes", "The rate is 64 MB a second."));
 
   /**
-   * The settings that stop the start, each with its remedy. Ignoring them would lose the tips of a
-   * chain, let a late retry run twice, or make the range of a mirror writable.
+   * The settings that stop the start, each with its remedy. Ignoring them would accept expired
+   * tokens, lose the tips of a chain, let a late retry run twice, or make the range of a mirror
+   * writable.
    */
   static final Map<String, String> REFUSED =
       Map.of(
-          "varve.evm.block.coinbase", "Remove it if the zero address may receive the tips.",
-          "varve.outcomes.keep-requests", "Rename it to varve.idempotency.keep-requests.",
-          "varve.outcomes.keep-transactions", "Rename it to varve.idempotency.keep-transactions.",
-          "varve.sync.*", "Rename it to varve.mirrors.*.");
+          "varve.security.jwt.clock-skew",
+          "Remove it if the clock of the issuer may differ by 60 s.",
+          "varve.evm.block.coinbase",
+          "Remove it if the zero address may receive the tips.",
+          "varve.outcomes.keep-requests",
+          "Rename it to varve.idempotency.keep-requests.",
+          "varve.outcomes.keep-transactions",
+          "Rename it to varve.idempotency.keep-transactions.",
+          "varve.sync.*",
+          "Rename it to varve.mirrors.*.");
 
   private RemovedSettings() {}
 

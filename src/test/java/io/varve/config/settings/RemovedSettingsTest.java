@@ -76,6 +76,7 @@ final class RemovedSettingsTest {
   @ParameterizedTest
   @CsvSource({
     "VARVE_EVM_BLOCK_COINBASE, the zero address",
+    "varve.security.jwt.clock-skew, by 60 s",
     "varve.sync.west.url, varve.mirrors.*",
     "varve.sync[eu.east].url[0], varve.mirrors.*",
     "VARVE_SYNC_WEST_URL_0_, varve.mirrors.*",

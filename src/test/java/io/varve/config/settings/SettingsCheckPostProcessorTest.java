@@ -87,7 +87,6 @@ final class SettingsCheckPostProcessorTest {
         "varve.prune.rules[0].keep-age",
         "varve.prune.max-history-bytes",
         "varve.flush.max-bytes",
-        "varve.security.issuers.a.clock-skew",
         "VARVE_LIMITS_PER_CALLER_BYTES_PER_SECOND"
       })
   void amountWithoutAUnit_isRefused(String name) {

@@ -20,7 +20,10 @@ import tools.jackson.databind.JsonNode;
 /** Runs one bulk load, in the thread that reads the source. */
 final class BulkLoader {
   /*
-   * The server reports every chunk while it is still reading the request, but the client reads the
+   * The client asks for the response after the body, because nginx stops forwarding a request
+   * whose response has begun.
+   *
+   * An older server reports every chunk while it reads the request, but the client reads the
    * response only after it has sent the whole request. If the reports filled the network buffers,
    * the server and the client would wait for each other. A load is therefore sent as several
    * requests, each with a response of a few hundred lines at most.
@@ -43,7 +46,9 @@ final class BulkLoader {
 
   private static final int TOO_MANY_REQUESTS = 429;
   private static final Call CALL =
-      Call.of("POST", "/v1/bulk", Call.Kind.ONCE).header("Content-Type", "application/x-ndjson");
+      Call.of("POST", "/v1/bulk", Call.Kind.ONCE)
+          .header("Content-Type", "application/x-ndjson")
+          .header("Prefer", "respond-after-body");
 
   /**
    * The size at which the loader ends a request and starts a new request.

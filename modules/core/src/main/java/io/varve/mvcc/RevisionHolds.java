@@ -28,6 +28,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -162,7 +163,7 @@ public final class RevisionHolds {
     storeState.requireWritable();
     writing.lock();
     try {
-      end(Stream.ofNullable(entries.get(hold.id())).toList());
+      end(List.of(Objects.requireNonNull(entries.get(hold.id()))));
     } finally {
       writing.unlock();
     }

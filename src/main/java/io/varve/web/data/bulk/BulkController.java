@@ -32,6 +32,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.InstantSource;
+import java.util.Objects;
 import org.apache.catalina.connector.ClientAbortException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
@@ -46,6 +47,14 @@ import tools.jackson.databind.json.JsonMapper;
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Batch and bulk", description = "Many writes in one request.")
 final class BulkController {
+
+  /**
+   * Once a response has begun, nginx stops sending the request as soon as it would have to wait.
+   */
+  private static final String AFTER_BODY = "respond-after-body";
+
+  /** Enough for the lines of any load, which grow with the logarithm of its chunks. */
+  private static final int RESPONSE_BYTES = 64 << 10;
 
   private final MvccTransactionManager transactions;
   private final WebLimits limits;
@@ -78,7 +87,9 @@ final class BulkController {
       description =
           "Reads one put or delete per line and commits them in chunks as they arrive. The response"
               + " has a line for each committed chunk (in a long load, one line for several) and a"
-              + " final line. If the load ended early, the final line contains the problem.")
+              + " final line. If the load ended early, the final line contains the problem. With"
+              + " the header `Prefer: respond-after-body`, which a large load through nginx needs,"
+              + " the response begins only when the load has ended.")
   @Parameter(
       name = "label",
       description = "A label for all commits of the load.",
@@ -149,6 +160,10 @@ final class BulkController {
     awaitFirst(lines);
     var _ = bulkheads.bulkLoad(() -> true); // a refusal here still sets the status
     var progress = new BulkResponse(NdjsonOutput.to(response, writer));
+    if (Objects.toString(request.getHeader("Prefer"), "").contains(AFTER_BODY)) {
+      response.setBufferSize(RESPONSE_BYTES);
+      progress.leaveLinesBuffered();
+    }
     AdaptiveBatchWriter chunks =
         transactions.bulkWriter(expected, label, attribution, progress::add);
     progress.start();

@@ -64,6 +64,7 @@ final class BulkResponse implements AutoCloseable {
   /** Committed chunks that no line has reported yet, merged into one. Used by the thread alone. */
   private @Nullable AdaptiveBatchChunk unreported;
 
+  private boolean flushesLines = true;
   private int lines;
   private int chunksOfLine;
 
@@ -74,9 +75,20 @@ final class BulkResponse implements AutoCloseable {
     this.out = out;
   }
 
+  /** Flushes nothing before the last line. Call this before {@link #start}. */
+  void leaveLinesBuffered() {
+    flushesLines = false;
+  }
+
+  private void flushProgress() throws IOException {
+    if (flushesLines) {
+      out.flush();
+    }
+  }
+
   /** Sends the headers of the response and starts its thread. */
   void start() throws IOException {
-    out.flush();
+    flushProgress();
     thread.start();
   }
 
@@ -172,7 +184,7 @@ final class BulkResponse implements AutoCloseable {
               chunk.revision().get().value(),
               Math.round(chunk.rate()),
               rounded(chunk.rsd())));
-      out.flush();
+      flushProgress();
     } catch (IOException e) {
       writeFailure = e;
     }

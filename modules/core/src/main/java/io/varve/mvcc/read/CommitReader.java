@@ -212,7 +212,8 @@ public final class CommitReader {
   }
 
   private KeyRanges keysOf(FlushedCommit.Keys found, long revision, KeyRanges among) {
-    KeyRanges known = keysOf(found.first(), Stream.ofNullable(found.rest()).toList());
+    KeyRanges known =
+        keysOf(found.first(), found.rest() == null ? List.of() : List.of(found.rest()));
     return (found.isComplete() ? known : known.union(prunedBy(revision))).intersection(among);
   }
 
