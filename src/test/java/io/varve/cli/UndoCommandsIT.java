@@ -257,7 +257,7 @@ final class UndoCommandsIT {
             new Api(URI.create(url).getPort())
                 .get("/v1/admin/audit", "Authorization", "Bearer " + ALL)
                 .body())
-        .contains("movedFrom");
+        .contains("movedFrom", "\"name\":\"v41\",\"prefix\":\"load/a/tagged/\"");
     client.deleteRange(Scan.prefix("load/a/tagged/"));
   }
 

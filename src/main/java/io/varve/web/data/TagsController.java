@@ -81,6 +81,8 @@ final class TagsController {
         new RangeJson(TxnRequest.required("prefix", body.prefix()), null, null).toRange("body");
     request.caller().requireAudited(Action.WRITE, range);
     transactions.limits().check(range);
+    request.caller().audit("name", name);
+    request.caller().audit("prefix", Objects.toString(range.start(), ""));
     ReadPoint state =
         Objects.requireNonNullElse(
             RevertJson.stateOf(body.revision(), body.tag(), body.at(), range), ReadPoint.STORED);

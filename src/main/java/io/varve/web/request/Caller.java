@@ -98,7 +98,7 @@ public final class Caller {
     require(action, range);
   }
 
-  /** Adds a fact that only the store knew to the parameters in the audit log. */
+  /** Adds a fact to the parameters in the audit log. */
   public void audit(String name, Object value) {
     auditedFacts = new HashMap<>(auditedFacts);
     auditedFacts.put(name, value.toString());

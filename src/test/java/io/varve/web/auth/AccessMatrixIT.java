@@ -412,7 +412,9 @@ final class AccessMatrixIT {
       assertAudited(endpoint, response, "refused", role, "FORBIDDEN");
     } else {
       assertThat(response.status()).as(what).isNotIn(401, 403, 500);
-      if (endpoint.isAdmin()) {
+      boolean changesTag =
+          endpoint.path().startsWith("/v1/tags") && !endpoint.method().equals("GET");
+      if (endpoint.isAdmin() || changesTag) {
         assertAudited(endpoint, response, "admin", role, null);
       } else {
         assertThat(audit()).as(what).isEmpty();
