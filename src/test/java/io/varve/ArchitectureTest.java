@@ -562,6 +562,17 @@ final class ArchitectureTest {
   }
 
   @Test
+  void raftLog_isListedByRatisOnlyWhileItIsClosed() {
+    check(
+        noClasses()
+            .that()
+            .haveNameNotMatching(".*\\.(CorrectedRaftServer|RaftStateMachine|RaftSegment)")
+            .should()
+            .accessTargetWhere(target(nameMatching("getLogSegmentPaths|matchLogSegment")))
+            .because("these methods delete a segment that has just been created; use RaftSegment"));
+  }
+
+  @Test
   void nothing_usesBeanValidation() {
     check(
         noClasses()

@@ -4,6 +4,7 @@ import io.varve.cluster.corrections.TornWriteRepair;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.raft.DurableFiles;
 import io.varve.cluster.raft.RaftEntry;
+import io.varve.cluster.raft.RaftSegment;
 import io.varve.cluster.replica.AppliedIndex;
 import io.varve.cluster.replica.DivergenceMarker;
 import io.varve.cluster.replica.Quarantine;
@@ -68,7 +69,7 @@ public final class ForceStandalone {
     this.directory = directory;
     try {
       this.segments =
-          files(LogSegmentPath::matchLogSegment)
+          files(RaftSegment::match)
               .sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
               .toList();
       for (Path known : files(file -> file.endsWith("raft-meta.conf") ? file : null).toList()) {

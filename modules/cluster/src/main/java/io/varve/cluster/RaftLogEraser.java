@@ -7,6 +7,7 @@ import io.varve.cluster.peer.PeerRegistry;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.raft.RaftEntry;
 import io.varve.cluster.raft.RaftOptions;
+import io.varve.cluster.raft.RaftSegment;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.schema.StoreFormat;
@@ -25,7 +26,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
@@ -142,26 +142,17 @@ public final class RaftLogEraser {
     if (!hasFollowerBelow(entries.getStartIndex())) {
       store.withdrawSnapshot();
     }
-    List<LogSegmentPath> segments = LogSegmentPath.getLogSegmentPaths(division.getRaftStorage());
-    if (segments.isEmpty() || beginsAfter(entries, startOf(segments.getFirst()), revision)) {
+    List<RaftSegment> segments = RaftSegment.list(division);
+    if (segments.isEmpty() || beginsAfter(entries, segments.getFirst().firstIndex(), revision)) {
       return !store.hasCopiesInTransit();
     }
-    long openIndex = startOf(segments.getLast());
+    long openIndex = segments.getLast().firstIndex();
     if (beginsAfter(entries, openIndex, revision)
         && !store.needsRaftLog()
         && !awaitsFollower(openIndex)) {
       var _ = entries.purge(store.position().flushAndPersist().entry().getIndex());
     }
     return false;
-  }
-
-  /**
-   * Reads the first index from the name of a segment, which is {@code log_FIRST-LAST} or {@code
-   * log_inprogress_FIRST}.
-   */
-  static long startOf(LogSegmentPath segment) {
-    return Long.parseLong(
-        String.valueOf(segment.getPath().getFileName()).replaceFirst("\\D+(\\d+).*", "$1"));
   }
 
   private void pad() {

@@ -3,10 +3,10 @@ package io.varve.cluster;
 import io.varve.cluster.peer.PeerRegistry;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.raft.RaftOptions;
+import io.varve.cluster.raft.RaftSegment;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.model.StoreErrors;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,6 @@ import java.util.Set;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 
 /**
  * Bounds the bytes of the Raft log, which Ratis trims only by the number of entries. Used by one
@@ -78,13 +77,12 @@ final class RaftLogTrimmer {
     long bytes = 0;
     long index = RaftLog.INVALID_LOG_INDEX;
     try {
-      for (LogSegmentPath segment :
-          LogSegmentPath.getLogSegmentPaths(division.getRaftStorage()).reversed()) {
-        bytes += Files.size(segment.getPath());
+      for (RaftSegment segment : RaftSegment.list(division).reversed()) {
+        bytes += segment.bytes();
         if (bytes > MAX_BYTES) {
           return index;
         }
-        index = RaftLogEraser.startOf(segment) - 1;
+        index = segment.firstIndex() - 1;
       }
       return RaftLog.INVALID_LOG_INDEX;
     } catch (IOException e) {

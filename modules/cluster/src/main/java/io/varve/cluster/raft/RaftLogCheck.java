@@ -25,7 +25,7 @@ public final class RaftLogCheck {
     List<Path> corrupt = new ArrayList<>();
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted().toList()) {
-        LogSegmentPath segment = LogSegmentPath.matchLogSegment(file);
+        LogSegmentPath segment = RaftSegment.match(file);
         if (segment != null && TornWriteRepair.isCorrupt(segment)) {
           corrupt.add(file);
         }
