@@ -105,7 +105,9 @@ public final class ServerProcess implements AutoCloseable {
   /** What starts a server, without its settings. */
   public static List<String> command(String... jvmArguments) {
     List<String> all = new ArrayList<>(List.of(jvmArguments));
-    all.add("-XX:+UseSerialGC"); // starts sooner, too
+    if (!all.contains("-XX:+UseG1GC")) {
+      all.add("-XX:+UseSerialGC"); // starts sooner, too
+    }
     if (CACHE != null) {
       all.addAll(CACHE.options());
     }

@@ -126,7 +126,9 @@ public final class Installation implements AutoCloseable {
         ServerProcess.launch(
             home,
             "server-" + launches,
-            List.of("-Xmx512m"),
+            // As the launcher does for such a heap. A serial collection can outlast an election
+            // timeout.
+            List.of("-Xmx512m", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50"),
             "--spring.config.additional-location=file:" + home.resolve("application.yml"),
             "--server.port=" + url(id).getPort(),
             "--varve.cluster.node-id=" + id));
