@@ -17,6 +17,7 @@
   <properties>
     <ratis.version>3.3.0</ratis.version>
     <varve.races.skip>${skipTests}</varve.races.skip>
+    <error-prone.module>-XepExcludedPaths:.*/generated-sources/.*</error-prone.module>
   </properties>
 
   <dependencies>
@@ -39,6 +40,10 @@
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
       <version>${ratis.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
     </dependency>
     <!-- Ratis looks for it by name, and does not start without. -->
     <dependency>
@@ -75,6 +80,12 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>io.github.ascopes</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
+        <!-- Only messages; see cluster.proto. -->
+        <configuration><plugins combine.self="override"/></configuration>
+      </plugin>
       <!-- The tests of other modules use the fixtures of these tests. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

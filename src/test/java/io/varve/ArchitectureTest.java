@@ -36,7 +36,9 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.Timer;
 import java.util.TreeSet;
+import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -182,6 +184,8 @@ final class ArchitectureTest {
           Map.entry(
               "web.forward",
               Set.of(
+                  "web.calls",
+                  "web.routing",
                   "model",
                   "store",
                   "cluster",
@@ -559,6 +563,54 @@ final class ArchitectureTest {
             .resideInAPackage("org.apache.ratis..")
             .because(
                 "consensus must stay replaceable, and a store that is alone loads none of it"));
+  }
+
+  @Test
+  void nodeController_isDeterministic() {
+    check(
+        noClasses()
+            .that()
+            .resideInAPackage(qualified("cluster.control"))
+            .should()
+            .dependOnClassesThat()
+            .resideOutsideOfPackages(
+                qualified("cluster.control"),
+                qualified("cluster.model"),
+                qualified("model"),
+                "java.lang..",
+                "java.util",
+                "java.util.function",
+                "java.util.random",
+                "java.util.stream",
+                "java.net",
+                "org.slf4j.event",
+                "org.jspecify.annotations",
+                "com.google.errorprone.annotations")
+            .orShould()
+            .dependOnClassesThat()
+            .haveNameMatching(
+                ".*\\.(System|Thread|Timer|Socket|InetAddress|ClusterSettings|DesiredMembersFile|ThrottledWarning)")
+            .because("a seed must replay it: no Ratis, threads, clocks, files or network"));
+  }
+
+  @Test
+  void cluster_hasOneTimerForControl() {
+    check(
+        noClasses()
+            .that(inLayers("cluster"))
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(ScheduledExecutorService.class, Timer.class)
+            .because("the controller schedules all periodic work"));
+    check(
+        noClasses()
+            .that()
+            .resideInAPackage(qualified("cluster"))
+            .and()
+            .doNotHaveSimpleName("ControlLoop")
+            .should()
+            .accessTargetWhere(target(nameMatching("nanoTime|sleep|parkNanos")))
+            .because("a decision that depends on time belongs to the controller"));
   }
 
   @Test

@@ -59,11 +59,7 @@ final class ClusterLifecycle implements SmartLifecycle, ApplicationListener<Cont
     if (!isRunning) {
       return;
     }
-    try {
-      member.awaitQuorumOfOthers(stopTimeout);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    member.awaitQuorumOfOthers(stopTimeout);
     member.transferLeadership();
   }
 

@@ -1,8 +1,8 @@
 package io.varve.config;
 
-import io.varve.cluster.StandaloneMode;
 import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.cluster.model.Member;
+import io.varve.cluster.standalone.StandaloneMode;
 import io.varve.config.settings.ClusterProperties;
 import io.varve.config.settings.StoreProperties;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.varve.config;
 
 import io.varve.checkpoint.CheckpointService;
 import io.varve.checkpoint.RestoreSource;
-import io.varve.cluster.ForceStandalone;
-import io.varve.cluster.StartCheck;
 import io.varve.cluster.replica.SnapshotRecovery;
+import io.varve.cluster.standalone.ForceStandalone;
+import io.varve.cluster.standalone.StartCheck;
 import io.varve.log.LogReplication;
 import io.varve.mvcc.MvccStore;
 import io.varve.storage.rocksdb.RocksDbLock;

@@ -1,11 +1,11 @@
 package io.varve.config;
 
 import io.varve.clock.StoreClock;
-import io.varve.cluster.StandaloneMode;
-import io.varve.cluster.StartCheck;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.cluster.peer.NodeCertificates;
+import io.varve.cluster.standalone.StandaloneMode;
+import io.varve.cluster.standalone.StartCheck;
 import io.varve.config.settings.ClusterProperties;
 import io.varve.config.settings.StoreProperties;
 import io.varve.runtime.SigtermHandler;

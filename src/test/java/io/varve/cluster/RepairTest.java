@@ -380,7 +380,9 @@ final class RepairTest {
       List<Node> others = cluster.nodes().stream().filter(node -> node != bad).toList();
       others.forEach(Node::stop);
       bad.replicated().quarantine().start("The test says so.");
-      assertThat(bad.member().state()).isEqualTo(MemberState.REPAIRING);
+      assertThat(bad.member().hasTrustedStore()).isFalse();
+      assertThat(bad.member().isReady()).isFalse();
+      eventually(() -> bad.member().state() == MemberState.REPAIRING);
 
       bad.kill();
       bad.start();

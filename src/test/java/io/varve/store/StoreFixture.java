@@ -2,7 +2,7 @@ package io.varve.store;
 
 import io.varve.checkpoint.CheckpointService;
 import io.varve.checkpoint.CheckpointSettings;
-import io.varve.cluster.StartCheck;
+import io.varve.cluster.standalone.StartCheck;
 import io.varve.config.DirectoryPreparation;
 import io.varve.config.settings.DerivedLimits;
 import io.varve.config.settings.StoreProperties;

@@ -30,6 +30,7 @@ import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -111,6 +112,7 @@ final class ArchiveController {
       responseCode = "200",
       description = "The archive. `Varve-Revision` is the revision whose state it contains.",
       content = @Content(mediaType = TAR, schema = @Schema(type = "string", format = "binary")))
+  @ServedBy(ServedBy.Node.LOCAL_CURRENT)
   @GetMapping(path = "/v1/admin/backup", produces = TAR)
   void downloadBackup(ApiRequest request, HttpServletResponse response) throws IOException {
     request.caller().requireReader(KeyRange.ALL);
@@ -195,6 +197,7 @@ final class ArchiveController {
   })
   @ApiParams.Force
   @ApiResponse(responseCode = "200", description = "The backup was restored.")
+  @ServedBy(ServedBy.Node.LOCAL)
   @PostMapping(
       path = "/v1/admin/restore",
       consumes = TAR,

@@ -18,6 +18,7 @@ import io.varve.web.auth.Requires;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ServedBy;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -109,6 +110,7 @@ final class BackupsController {
   })
   @ApiParams.Force
   @ApiResponse(responseCode = "200", description = "The moment was restored.")
+  @ServedBy(ServedBy.Node.LOCAL)
   @PostMapping(
       path = PATH + "/restore",
       consumes = MediaType.APPLICATION_JSON_VALUE,

@@ -17,6 +17,7 @@ import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResponseHeaders;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Creates, lists, verifies and restores checkpoints. Uses the same job as the schedule. */
 @RestController
+@ServedBy(ServedBy.Node.LOCAL)
 @Requires(Requires.Permission.ADMINISTER)
 @Tag(name = "Admin")
 final class CheckpointsController {

@@ -18,6 +18,7 @@ import io.varve.mvcc.read.StateDigest;
 import io.varve.web.auth.Requires;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
+import io.varve.web.request.ServedBy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -71,6 +72,7 @@ final class ClusterController {
               + " them. A standalone store has no nodes and no leader.")
   @ApiResponse(responseCode = "200", description = "The state of the cluster.")
   @Requires(Requires.Permission.AUTHENTICATED)
+  @ServedBy(ServedBy.Node.LOCAL)
   @GetMapping(path = "/v1/cluster", produces = MediaType.APPLICATION_JSON_VALUE)
   ClusterJson getCluster() {
     return member == null
@@ -86,6 +88,7 @@ final class ClusterController {
               + " a former member again after it has lost its disk.")
   @ApiResponse(responseCode = "204", description = "The node is a member.")
   @ApiErrors(ErrorCode.NOT_FOUND)
+  @ServedBy(forwarding = ServedBy.Forwarding.LONG)
   @PostMapping(path = MEMBERS, consumes = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void addMember(@RequestBody NewMember added) {
@@ -159,6 +162,7 @@ final class ClusterController {
       description = "The result. A difference is reported here, not as an error.")
   @ApiErrors(ErrorCode.NOT_FOUND)
   @Requires(Requires.Permission.OPERATE)
+  @ServedBy(ServedBy.Node.LOCAL)
   @PostMapping(path = "/v1/admin/cluster/compare", produces = MediaType.APPLICATION_JSON_VALUE)
   ComparisonJson compareNodes() {
     return ComparisonJson.of(pools.job(member()::compareStores));

@@ -18,6 +18,7 @@ import io.varve.web.json.Bytes;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ServedBy;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -102,6 +103,7 @@ final class ErasuresController {
           "Lists all pending erasures and the last 100 finished erasures, and shows"
               + " what each pending erasure waits for. Any node of a cluster can respond.")
   @ApiResponse(responseCode = "200", description = "The erasures.")
+  @ServedBy(ServedBy.Node.LOCAL)
   @GetMapping(path = "/v1/admin/erasures", produces = MediaType.APPLICATION_JSON_VALUE)
   Listing listErasures() {
     return new Listing(

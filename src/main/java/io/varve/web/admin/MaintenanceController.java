@@ -24,6 +24,7 @@ import io.varve.web.json.Bytes;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ServedBy;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -67,6 +68,7 @@ final class MaintenanceController {
   @Operation(summary = "Write unflushed data to SST files")
   @ApiErrors({ErrorCode.JOB_RUNNING, ErrorCode.DISK_FULL})
   @ApiResponse(responseCode = "200", description = "The result of this flush.")
+  @ServedBy(ServedBy.Node.LOCAL)
   @PostMapping(path = "/v1/admin/flush", produces = MediaType.APPLICATION_JSON_VALUE)
   JobJson.Flush flush() {
     return JobJson.Flush.of(JobTotals.of(pools.job(flush::runNow)));
@@ -129,6 +131,7 @@ final class MaintenanceController {
               + " continues after the response.")
   @ApiErrors(ErrorCode.JOB_RUNNING)
   @ApiResponse(responseCode = "202", description = "The compaction has started.")
+  @ServedBy(ServedBy.Node.LOCAL)
   @PostMapping(path = "/v1/admin/compact", produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.ACCEPTED)
   JobJson.Started compact() {

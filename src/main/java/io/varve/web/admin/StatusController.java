@@ -27,6 +27,7 @@ import io.varve.web.auth.Requires;
 import io.varve.web.limits.CallerRateLimits;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ServedBy;
 import io.varve.web.watch.WatchSettings;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,6 +43,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Reports the status of the service and its limits. */
 @RestController
+@ServedBy(ServedBy.Node.LOCAL)
 @Requires(Requires.Permission.OBSERVE)
 @Tag(name = "Admin")
 final class StatusController {

@@ -10,6 +10,7 @@ import io.varve.security.access.Principal;
 import io.varve.web.json.BoundsJson;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
+import io.varve.web.request.ServedBy;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Shows callers their name and permissions, and shows administrators the audit log. */
 @RestController
+@ServedBy(ServedBy.Node.LOCAL)
 @Tag(name = "Admin")
 final class CallerController {
   private final AuditLog audit;

@@ -75,7 +75,13 @@ final class CallDecoder {
         throw StoreErrors.malformed(name, "Only the request can have this header, not its calls.");
       }
     }
-    return new CallRequest(request, method, target, headers, bytes(body.getInt()));
+    return new CallRequest(
+        request.getServletContext(),
+        request.getRemoteAddr(),
+        method,
+        target,
+        headers,
+        bytes(body.getInt()));
   }
 
   private String text() {

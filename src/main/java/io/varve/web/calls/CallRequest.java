@@ -1,8 +1,6 @@
 package io.varve.web.calls;
 
 import io.varve.web.http.DelegatingServletInputStream;
-import io.varve.web.request.ApiRequest;
-import io.varve.web.request.Caller;
 import jakarta.servlet.ServletContext;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
@@ -16,15 +14,13 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
 /**
- * A call of a shared request, as a request of its own. It copies the caller, the remote address and
- * the servlet context from the shared request. A method that is not overridden here throws. For one
- * thread at a time.
+ * A call of a shared request, or a forwarded call, as a request of its own. A method that is not
+ * overridden here throws. For one thread at a time.
  */
-final class CallRequest extends HttpServletRequestWrapper {
+public final class CallRequest extends HttpServletRequestWrapper {
   private static final HttpServletRequest UNSUPPORTED =
       UnsupportedMethods.of(HttpServletRequest.class);
 
-  private final Caller caller;
   private final String remoteAddress;
   private final ServletContext context;
   private final String contextPath;
@@ -36,25 +32,25 @@ final class CallRequest extends HttpServletRequestWrapper {
   private final ServletInputStream body;
   private final Map<String, Object> attributes = new HashMap<>();
 
-  /** Creates a call on the thread of {@code shared}; {@code target} is below the context path. */
-  CallRequest(ApiRequest shared, String method, String target, HeaderList headers, byte[] body) {
+  /** Creates a call; {@code target} is below the context path. */
+  public CallRequest(
+      ServletContext context,
+      String remoteAddress,
+      String method,
+      String target,
+      HeaderList headers,
+      byte[] body) {
     super(UNSUPPORTED);
     int mark = target.indexOf('?');
-    this.caller = shared.caller();
-    this.remoteAddress = shared.getRemoteAddr();
-    this.context = shared.getServletContext();
-    this.contextPath = shared.getContextPath();
+    this.remoteAddress = remoteAddress;
+    this.context = context;
+    this.contextPath = context.getContextPath();
     this.method = method;
     this.path = mark < 0 ? target : target.substring(0, mark);
     this.query = mark < 0 ? null : target.substring(mark + 1);
     this.headers = headers;
     this.bodyBytes = body.length;
     this.body = new DelegatingServletInputStream(new ByteArrayInputStream(body));
-  }
-
-  /** The caller of the shared request. */
-  Caller caller() {
-    return caller;
   }
 
   @Override

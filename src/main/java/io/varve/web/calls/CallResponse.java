@@ -1,42 +1,28 @@
 package io.varve.web.calls;
 
-import io.varve.web.http.SecurityHeaders;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpServletResponseWrapper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.Set;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
 /**
- * The response to a call of a shared request. Like a servlet's response, it is buffered, and is
- * committed when the buffer is full or closed. Its bytes, which {@link FrameWriter} sends in
- * pieces, encode texts as {@link CallDecoder} does:
- *
- * <pre>
- * | status, 2 | number of headers, 2 | name and value of each, texts | body |
- * </pre>
+ * The response to a {@link CallRequest}. Like a servlet's response, it is buffered, and is
+ * committed when the buffer is full or closed.
  *
  * <p>A method that is not overridden here throws. For one thread at a time.
  */
-final class CallResponse extends HttpServletResponseWrapper {
-  /** The maximum body bytes in a frame, which limits how long other responses must wait. */
-  private static final int FRAME_BYTES = 16 << 10;
-
-  /** Headers for browsers and caches, which never see the response to a call. */
-  private static final Set<String> OMITTED =
-      Set.of(HttpHeaders.CACHE_CONTROL, HttpHeaders.VARY, SecurityHeaders.CONTENT_SECURITY_POLICY);
+public final class CallResponse extends HttpServletResponseWrapper {
 
   private static final HttpServletResponse UNSUPPORTED =
       UnsupportedMethods.of(HttpServletResponse.class);
 
-  private final FrameWriter frames;
-  private final int index;
+  private final int partBytes;
+  private final Sink sink;
   private final HeaderList headers = new HeaderList();
   private final ByteArrayOutputStream buffer = new ByteArrayOutputStream(128);
   private final Body body = new Body();
@@ -44,35 +30,27 @@ final class CallResponse extends HttpServletResponseWrapper {
   private boolean isCommitted;
   private boolean isClosed;
 
-  CallResponse(FrameWriter frames, int index) {
+  /** The status and the headers of a response. */
+  public record Head(int status, List<HeaderList.Header> headers) {}
+
+  /** Takes a response in parts. */
+  public interface Sink {
+    /** Takes a part; only the first part has a head. */
+    void write(@Nullable Head head, byte[] body, boolean isLast) throws IOException;
+  }
+
+  /** Creates a response that buffers at most {@code partBytes} of its body. */
+  public CallResponse(int partBytes, Sink sink) {
     super(UNSUPPORTED);
-    this.frames = frames;
-    this.index = index;
+    this.partBytes = partBytes;
+    this.sink = sink;
   }
 
   private void sendFrame() throws IOException {
-    byte[] head = isCommitted ? new byte[0] : head();
+    Head head = isCommitted ? null : new Head(status, headers.all());
     isCommitted = true;
-    frames.write(index, isClosed, head, buffer.toByteArray());
+    sink.write(head, buffer.toByteArray(), isClosed);
     buffer.reset();
-  }
-
-  private byte[] head() {
-    int bytes = 2 * Short.BYTES;
-    for (HeaderList.Header header : headers.all()) {
-      bytes += 2 * Short.BYTES + header.name().length() + header.value().length();
-    }
-    ByteBuffer head =
-        ByteBuffer.allocate(bytes).putShort((short) status).putShort((short) headers.all().size());
-    for (HeaderList.Header header : headers.all()) {
-      put(head, header.name());
-      put(head, header.value());
-    }
-    return head.array();
-  }
-
-  private static void put(ByteBuffer head, String text) {
-    head.putShort((short) text.length()).put(text.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   @Override
@@ -92,16 +70,12 @@ final class CallResponse extends HttpServletResponseWrapper {
 
   @Override
   public void setHeader(String name, @Nullable String value) {
-    if (!OMITTED.contains(name)) {
-      headers.set(name, value);
-    }
+    headers.set(name, value);
   }
 
   @Override
   public void addHeader(String name, String value) {
-    if (!OMITTED.contains(name)) {
-      headers.add(name, value);
-    }
+    headers.add(name, value);
   }
 
   @Override
@@ -154,12 +128,19 @@ final class CallResponse extends HttpServletResponseWrapper {
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
       for (int done = 0; done < length && !isClosed; ) {
-        if (buffer.size() == FRAME_BYTES) {
+        if (buffer.size() == partBytes) {
           sendFrame();
         }
-        int piece = Math.min(length - done, FRAME_BYTES - buffer.size());
+        int piece = Math.min(length - done, partBytes - buffer.size());
         buffer.write(bytes, offset + done, piece);
         done += piece;
+      }
+    }
+
+    @Override
+    public void flush() throws IOException {
+      if (buffer.size() > 0 && SharedRequestFilter.MEDIA_TYPE.equals(getContentType())) {
+        sendFrame(); // a slow call must not hold back the responses that share its request
       }
     }
 

@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
  * The few headers of a call or of its response, in order. Names ignore case. For one thread at a
  * time.
  */
-final class HeaderList {
-  record Header(String name, String value) {}
+public final class HeaderList {
+  public record Header(String name, String value) {}
 
   private final List<Header> headers = new ArrayList<>();
 
-  void add(String name, String value) {
+  public void add(String name, String value) {
     headers.add(new Header(name, value));
   }
 

@@ -31,8 +31,9 @@ import org.slf4j.event.Level;
 public final class SharedRequestFilter implements ApiFilter {
   private static final Logger log = LoggerFactory.getLogger(SharedRequestFilter.class);
 
+  private static final String CALLER = Caller.class.getName();
   private static final String PATH = "/v1/calls";
-  private static final String MEDIA_TYPE = "application/vnd.varve.calls";
+  static final String MEDIA_TYPE = "application/vnd.varve.calls";
 
   /** The maximum body, which a follower can buffer and therefore resend to a new leader. */
   private static final BodySizeLimit BODY =
@@ -53,14 +54,19 @@ public final class SharedRequestFilter implements ApiFilter {
   /** A filter that gives a call the caller of the request that carries it. */
   public static void identifyCaller(ApiRequest call, HttpServletResponse response, Chain chain)
       throws IOException, ServletException {
-    Caller shared = ((CallRequest) call.delegate()).caller();
+    Caller shared = (Caller) call.getAttribute(CALLER);
     AuthenticationFilter.proceedAs(new Caller(shared.identity()), call, response, chain);
+  }
+
+  /** Whether a request is a shared request. */
+  public static boolean serves(ApiRequest request) {
+    return request.getMethod().equals("POST") && RawRequestPath.of(request).equals(PATH);
   }
 
   @Override
   public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
       throws IOException, ServletException {
-    if (!request.getMethod().equals("POST") || !RawRequestPath.of(request).equals(PATH)) {
+    if (!serves(request)) {
       chain.proceed(response);
       return;
     }
@@ -72,7 +78,8 @@ public final class SharedRequestFilter implements ApiFilter {
     var frames = new FrameWriter(response.getOutputStream(), calls.size());
     for (int index = 0; index < calls.size(); index++) {
       CallRequest call = calls.get(index);
-      var own = new CallResponse(frames, index);
+      call.setAttribute(CALLER, request.caller());
+      CallResponse own = frames.responseTo(index);
       Thread.startVirtualThread(() -> store.run(() -> serve(call, own, frames)));
     }
     frames.flushUntilEnded();

@@ -16,6 +16,7 @@ import io.varve.web.data.TxnRequest;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.DataCall;
+import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Objects;
@@ -57,6 +58,7 @@ final class LocksController {
       responseCode = "200",
       description = "The lock was acquired, or the wait has ended.",
       content = @Content(schema = @Schema(implementation = LockJson.Acquired.class)))
+  @ServedBy(forwarding = ServedBy.Forwarding.WAITING)
   @PostMapping(
       path = "/v1/locks/acquire",
       consumes = MediaType.APPLICATION_JSON_VALUE,

@@ -23,6 +23,7 @@ import io.varve.web.limits.WebLimits;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.DataCall;
+import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
@@ -65,6 +66,7 @@ final class QueuesController {
       responseCode = "200",
       description = "The claimed jobs.",
       content = @Content(schema = @Schema(implementation = QueueJson.Claimed.class)))
+  @ServedBy(forwarding = ServedBy.Forwarding.WAITING)
   @PostMapping(
       path = "/v1/queues/claim",
       consumes = MediaType.APPLICATION_JSON_VALUE,
@@ -184,6 +186,7 @@ final class QueuesController {
       responseCode = "200",
       description = "The dead letters were requeued.",
       content = @Content(schema = @Schema(implementation = QueueJson.Requeued.class)))
+  @ServedBy(forwarding = ServedBy.Forwarding.LONG)
   @PostMapping(
       path = "/v1/queues/requeue-all",
       consumes = MediaType.APPLICATION_JSON_VALUE,

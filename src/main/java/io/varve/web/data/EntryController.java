@@ -18,6 +18,7 @@ import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResponseHeaders;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.DataCall;
+import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import org.springframework.web.bind.annotation.RequestMapping;
@@ -62,6 +63,7 @@ final class EntryController {
       content = @Content)
   @ApiResponseHeaders({"ETag", "Varve-Expires"})
   @ApiErrors(ErrorCode.KEY_NOT_FOUND)
+  @ServedBy(ServedBy.Node.ANY_CURRENT)
   @RequestMapping(method = {RequestMethod.GET, RequestMethod.HEAD})
   @DataCall
   void getEntry(ApiRequest request, HttpServletResponse response) throws IOException {

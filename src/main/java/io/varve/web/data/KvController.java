@@ -27,6 +27,7 @@ import io.varve.web.openapi.ApiResponseHeaders;
 import io.varve.web.openapi.Idempotent;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.DataCall;
+import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import org.springframework.http.MediaType;
@@ -69,6 +70,7 @@ final class KvController {
   @ApiParams.ReadPoint
   @ApiParams.Key
   @ApiEntryResponses
+  @ServedBy(ServedBy.Node.ANY_CURRENT)
   @RequestMapping(method = {RequestMethod.GET, RequestMethod.HEAD})
   @DataCall
   void getKey(ApiRequest request, HttpServletResponse response) throws IOException {

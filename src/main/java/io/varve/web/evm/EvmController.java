@@ -17,6 +17,7 @@ import io.varve.web.limits.ByteBudget;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
 import io.varve.web.request.DataCall;
+import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -69,6 +70,7 @@ final class EvmController {
 
   @Requires(Requires.Permission.PER_OPERATION)
   @RequestBody(description = "A call of JSON-RPC, or a batch of them.")
+  @ServedBy(forwarding = ServedBy.Forwarding.SEPARATE)
   @PostMapping(
       path = PATH + "/{chain}",
       consumes = MediaType.APPLICATION_JSON_VALUE,

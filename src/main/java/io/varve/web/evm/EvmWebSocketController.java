@@ -11,6 +11,7 @@ import io.varve.web.filter.RateLimitFilter;
 import io.varve.web.http.HttpMethods;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.HashMap;
 import java.util.List;
@@ -51,6 +52,7 @@ final class EvmWebSocketController {
   }
 
   @Requires(Requires.Permission.PER_OPERATION)
+  @ServedBy(ServedBy.Node.LEADER_DIRECTLY)
   @GetMapping(EvmController.PATH + "/{chain}")
   void connect(ApiRequest request, HttpServletResponse response, @PathVariable String chain)
       throws HttpRequestMethodNotSupportedException {

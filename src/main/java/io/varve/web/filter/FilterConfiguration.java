@@ -6,6 +6,7 @@ import io.varve.web.auth.AuditLog;
 import io.varve.web.auth.AuthenticationFilter;
 import io.varve.web.calls.SharedRequestFilter;
 import io.varve.web.compression.DecompressionFilter;
+import io.varve.web.forward.ForwardedCallFilters;
 import io.varve.web.forward.LeaderRoutingFilter;
 import io.varve.web.http.NodeHeader;
 import io.varve.web.http.RevisionHeaders;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextConfiguration;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextType;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.ApplicationContext;
@@ -83,6 +85,20 @@ final class FilterConfiguration {
     var registration = new FilterRegistrationBean<>(chain);
     registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 1); // after the character encoding is set
     return registration;
+  }
+
+  /** Lists the filters of a forwarded call. The node that was called has run the other filters. */
+  @Bean
+  @ConditionalOnBooleanProperty("varve.cluster.enabled")
+  ForwardedCallFilters forwardedCallFilters(ApplicationContext beans) {
+    List<ApiFilter> filters = new ArrayList<>();
+    filters.add(beans.getBean(AuditLog.class));
+    filters.add(beans.getBean(ProblemWriter.class)::rejectOnError);
+    filters.add(new AuthenticationFilter(beans.getBean(AuthenticationMode.class), (_, _) -> {}));
+    filters.add(beans.getBean(LeaderRoutingFilter.class));
+    filters.add(sharedRequests(beans));
+    filters.addAll(filtersOfACall(beans, false));
+    return new ForwardedCallFilters(new ApiFilterChain(filters, beans.getBean(ByteBudget.class)));
   }
 
   /** Returns the filter that ends a shared request, and runs each call through its own filters. */

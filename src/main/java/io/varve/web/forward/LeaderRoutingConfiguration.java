@@ -1,7 +1,10 @@
 package io.varve.web.forward;
 
 import io.varve.cluster.ClusterNode;
+import io.varve.cluster.proto.ForwardRequest;
 import io.varve.store.MvccTransactionManager;
+import io.varve.web.routing.DataCallRouter;
+import jakarta.servlet.ServletContext;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.ApplicationListener;
@@ -19,16 +22,24 @@ final class LeaderRoutingConfiguration {
 
   @Bean
   LeaderRoutingFilter leaderRoutingFilter(
-      ClusterNode node, RequestForwarder forwarder, MvccTransactionManager transactions) {
-    return new LeaderRoutingFilter(node, transactions, forwarder);
+      ClusterNode node,
+      RequestForwarder forwarder,
+      MvccTransactionManager transactions,
+      DataCallRouter router) {
+    return new LeaderRoutingFilter(node, transactions, forwarder, router);
   }
 
   @Bean
   ApplicationListener<WebServerInitializedEvent> forwardingStart(
-      ClusterNode node, RequestForwarder forwarder) {
+      ClusterNode node,
+      RequestForwarder forwarder,
+      ForwardedCallFilters filters,
+      ServletContext context) {
     return event -> {
       if (event.getApplicationContext().getServerNamespace() == null) { // not the management port
         int port = event.getWebServer().getPort();
+        node.forwarding()
+            .serve(ForwardRequest.KindCase.HTTP, new ForwardedCallHandler(filters, context));
         forwarder.warmUp(port);
         node.onHttpStarted(port, forwarder::processAt);
       }

@@ -8,17 +8,22 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import io.varve.store.MvccTransactionManager;
+import io.varve.web.calls.SharedRequestFilter;
 import io.varve.web.http.ForwardingHeaders;
 import io.varve.web.http.HttpMethods;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RawRequestPath;
 import io.varve.web.request.ApiFilter;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ServedBy;
+import io.varve.web.routing.DataCallRouter;
+import io.varve.web.routing.Placement;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.apache.catalina.connector.ClientAbortException;
 import org.jspecify.annotations.Nullable;
@@ -27,27 +32,12 @@ import org.jspecify.annotations.Nullable;
  * Routes each request to a node that can serve it. Any response may imply that it reflects the
  * current state, even a failed comparison or a replayed response. Every API request therefore waits
  * until this node's store is current, unless the request concerns only this node or accepts an
- * older state. Followers then serve reads of keys and watches, and all other requests go to the
- * leader.
+ * older state. Each handler declares with {@link ServedBy} whether it needs the leader.
  */
 public final class LeaderRoutingFilter implements ApiFilter {
-  /** Calls that concern this node or its own files, and comparisons, which any node can run. */
-  private static final Pattern LOCAL_PATHS =
-      Pattern.compile(
-          "/v1/(?:status|limits|caller|cluster|admin/(?:audit|checkpoints.*|cluster/compare|compact|erasures|flush|(?:backups/)?restore))");
-
-  /** Reads that need only the versions of keys, which are the same on all nodes. */
-  private static final Pattern FOLLOWER_READ_PATHS =
-      Pattern.compile("/v1/(?:(?:kv|entries)(?:-b64)?/.*|entries|count|diff|log|timeline)");
 
   /** The header with the maximum age of the state that was read. */
   static final String LAG = "Varve-Lag";
-
-  private static final String WATCH = "/v1/watch";
-  private static final String CHAINS = "/v1/evm/";
-
-  /** Each node serves backups from its own files, which spares the leader and the network. */
-  private static final String BACKUP = "/v1/admin/backup";
 
   private static final Pattern REVISION = Pattern.compile("[0-9]{1,16}");
 
@@ -65,9 +55,14 @@ public final class LeaderRoutingFilter implements ApiFilter {
   private final ClusterNode node;
   private final MvccTransactionManager transactions;
   private final RequestForwarder forwarder;
+  private final DataCallRouter router;
 
   LeaderRoutingFilter(
-      ClusterNode node, MvccTransactionManager transactions, RequestForwarder forwarder) {
+      ClusterNode node,
+      MvccTransactionManager transactions,
+      RequestForwarder forwarder,
+      DataCallRouter router) {
+    this.router = router;
     this.node = node;
     this.transactions = transactions;
     this.forwarder = forwarder;
@@ -104,27 +99,20 @@ public final class LeaderRoutingFilter implements ApiFilter {
       boolean isPlain = request.getRequestURI().chars().noneMatch(c -> c == '%' || c == ';');
       return isPlain
           || request.area() != RawRequestPath.Area.OTHER
-          || forwardIfNeeded(request, response, false, startedNanos);
+          || forwardIfNeeded(request, response, Placement.DEFAULT, startedNanos);
     }
-    String path = RawRequestPath.of(request);
-    if (path.startsWith(CHAINS) && HttpMethods.isWebSocketHandshake(request)) {
-      requireLeader(startedNanos);
-      return true;
+    Placement placement =
+        SharedRequestFilter.serves(request) ? Placement.DATA_CALL : router.placementOf(request);
+    switch (placement.node()) {
+      case LOCAL -> {}
+      case LOCAL_CURRENT -> awaitCurrent(startedNanos);
+      case LEADER_DIRECTLY -> requireLeader(startedNanos);
+      case LEADER, ANY_CURRENT -> {
+        return (HttpMethods.isRead(request) && allowsLocalRead(request, response))
+            || forwardIfNeeded(request, response, placement, startedNanos);
+      }
     }
-    boolean isRead = HttpMethods.isRead(request);
-    if (isRead && path.equals(WATCH)) {
-      awaitCurrent(startedNanos); // a forwarded watch could stop without an error
-      return true;
-    }
-    if (LOCAL_PATHS.matcher(path).matches() || (isRead && allowsLocalRead(request, response))) {
-      return true;
-    }
-    if (isRead && path.equals(BACKUP)) {
-      awaitCurrent(startedNanos);
-      return true;
-    }
-    return forwardIfNeeded(
-        request, response, isRead && FOLLOWER_READ_PATHS.matcher(path).matches(), startedNanos);
+    return true;
   }
 
   /** Requires this node to be the leader, because a WebSocket cannot be forwarded. */
@@ -191,11 +179,11 @@ public final class LeaderRoutingFilter implements ApiFilter {
    * itself, or false after the leader's response has been sent.
    */
   private boolean forwardIfNeeded(
-      ApiRequest request, HttpServletResponse response, boolean isFollowerRead, long startedNanos)
+      ApiRequest request, HttpServletResponse response, Placement placement, long startedNanos)
       throws IOException, InterruptedException {
     RequestForwarder.ForwardedRequest forwarded = null;
     while (true) {
-      if (isServedLocally(isFollowerRead)) {
+      if (isServedLocally(placement.node() == ServedBy.Node.ANY_CURRENT)) {
         return true;
       }
       if (request.getHeader(ForwardingHeaders.FORWARDED_BY) != null) {
@@ -210,19 +198,31 @@ public final class LeaderRoutingFilter implements ApiFilter {
       Member leader = node.leader();
       if (leader != null && !leader.id().equals(node.nodeId())) {
         request.caller().markAuthorized(); // the leader asks what the caller may do
-        forwarded = forwarded == null ? forwarder.accept(request, startedNanos) : forwarded;
-        if (forwarded.sendTo(leader, response, () -> leader.equals(node.leader()))) {
+        forwarded =
+            forwarded == null
+                ? forwarder.accept(request, placement.forwarding(), startedNanos)
+                : forwarded;
+        if (send(forwarded, leader, response)) {
           return false;
         }
         String obstacle = forwarded.obstacle();
         if (obstacle != null && isOverdue(startedNanos)) {
           throw StoreErrors.unavailable(
-              "The request was not sent, because this node cannot reach the HTTP API of the leader %s (%s). Try another node, and check varve member ls."
+              "The request was not sent, because this node cannot reach the leader %s (%s). Try another node, and check varve member ls."
                   .formatted(leader.id(), obstacle));
         }
       }
       pause(startedNanos);
     }
+  }
+
+  private boolean send(
+      RequestForwarder.ForwardedRequest request, Member leader, HttpServletResponse response)
+      throws IOException, InterruptedException {
+    BooleanSupplier isLeader = () -> leader.equals(node.leader());
+    return request.canShare() && node.takesHttpCalls(leader.id())
+        ? new SharedForwarding(node, request, isLeader).sendTo(leader, response)
+        : request.sendTo(leader, response, isLeader);
   }
 
   private boolean isServedLocally(boolean isFollowerRead) throws InterruptedException {

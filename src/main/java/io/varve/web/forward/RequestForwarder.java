@@ -1,6 +1,9 @@
 package io.varve.web.forward;
 
+import com.google.protobuf.ByteString;
 import io.varve.cluster.model.Member;
+import io.varve.cluster.proto.HttpCall;
+import io.varve.cluster.proto.HttpHeader;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
@@ -15,6 +18,7 @@ import io.varve.web.input.EndpointInputSpec;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
+import io.varve.web.request.ServedBy.Forwarding;
 import io.varve.web.tomcat.ClientDisconnectValve;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.ByteArrayInputStream;
@@ -39,8 +43,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Pattern;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -72,17 +76,11 @@ final class RequestForwarder {
   /** How long a request may go without progress; a client learns of a failure within 10 s. */
   static final Duration TIMEOUT = Duration.ofSeconds(9);
 
-  /** The timeout for watches, and for calls that scan, load or copy the whole store. */
+  /** The timeout for calls that scan, load or copy the whole store. */
   private static final Duration LONG_TIMEOUT = Duration.ofHours(1);
 
   /** The rate at which a large body extends the timeout, as the leader must replicate it. */
   private static final long BYTES_PER_SECOND = 2 << 20;
-
-  private static final Pattern LONG_CALLS =
-      Pattern.compile(
-          "GET /v1/(?:count|watch)|POST /v1/(?:bulk|queues/requeue-all|admin/cluster/members)");
-
-  private static final Set<String> WAITING_CALLS = Set.of("/v1/locks/acquire", "/v1/queues/claim");
 
   /**
    * Includes the TLS handshake. An overloaded leader would never catch up if slow handshakes were
@@ -188,10 +186,14 @@ final class RequestForwarder {
     /** When the request arrived, excluding the time that its client took to send a short body. */
     private final long startedNanos;
 
+    private final Forwarding forwarding;
+    private byte[] buffered = new byte[0];
     private @Nullable String obstacle;
 
-    private ForwardedRequest(ApiRequest request, long arrivedNanos) throws IOException {
+    private ForwardedRequest(ApiRequest request, Forwarding forwarding, long arrivedNanos)
+        throws IOException {
       this.request = request;
+      this.forwarding = forwarding;
       long acceptedNanos = System.nanoTime();
       long length = request.getContentLengthLong();
       this.isReplayable =
@@ -202,8 +204,7 @@ final class RequestForwarder {
         this.streamedBody = stream;
         this.body = length > 0 ? BodyPublishers.fromPublisher(chunks, length) : chunks;
       } else if (length > 0) {
-        byte[] buffered =
-            REPLAYABLE_BODY.readAll(request.getInputStream(), length, request.budget());
+        buffered = REPLAYABLE_BODY.readAll(request.getInputStream(), length, request.budget());
         // This node may yet serve the request itself.
         request.decorateBody(_ -> new ByteArrayInputStream(buffered));
         this.streamedBody = null;
@@ -213,11 +214,11 @@ final class RequestForwarder {
         this.body = BodyPublishers.noBody();
       }
       this.timeoutNanos =
-          (isLong(request)
+          (forwarding == Forwarding.LONG || countsAll(request)
                   ? LONG_TIMEOUT
                   : timeout
                       .plus(
-                          WAITING_CALLS.contains(RawRequestPath.of(request))
+                          forwarding == Forwarding.WAITING
                               ? WebLimits.MAX_LEASE_WAIT
                               : Duration.ZERO)
                       .plusSeconds(Math.clamp(length, 0, Integer.MAX_VALUE) / BYTES_PER_SECOND))
@@ -230,8 +231,45 @@ final class RequestForwarder {
       return obstacle;
     }
 
+    void setObstacle(@Nullable String reason) {
+      obstacle = reason;
+    }
+
+    boolean isRead() {
+      return HttpMethods.isRead(request);
+    }
+
+    /** Whether the leader can serve the request without a web server. */
+    boolean canShare() {
+      return forwarding == Forwarding.SHARED
+          && isReplayable
+          && !request.getMethod().equals("HEAD")
+          && request.getHeader("Content-Encoding") == null;
+    }
+
+    /** Returns the message of a request that {@link #canShare}. */
+    HttpCall toCall() {
+      String query = request.getQueryString();
+      HttpCall.Builder call =
+          HttpCall.newBuilder()
+              .setMethod(request.getMethod())
+              .setTarget(RawRequestPath.of(request) + (query == null ? "" : "?" + query))
+              .setBody(ByteString.copyFrom(buffered))
+              .setClientAddress(request.getRemoteAddr());
+      BiConsumer<String, String> headers =
+          (name, value) -> call.addHeaders(HttpHeader.newBuilder().setName(name).setValue(value));
+      headers.accept(ForwardingHeaders.FORWARDED_BY, nodeId);
+      forEachHeader(request, headers);
+      ClientCertificate certificate = request.caller().identity().certificate();
+      if (certificate != null) {
+        call.setCertificateSubject(certificate.subject())
+            .setCertificateExpirySeconds(certificate.expiresAt().getEpochSecond());
+      }
+      return call.build();
+    }
+
     /** Whether the deadline has passed. The deadline is extended while a long body is sent. */
-    private boolean isOverdue() {
+    boolean isOverdue() {
       long idleNanos = System.nanoTime() - startedNanos;
       return (streamedBody == null ? idleNanos : Math.min(idleNanos, streamedBody.idleNanos()))
           > timeoutNanos;
@@ -264,14 +302,14 @@ final class RequestForwarder {
    *
    * @param arrivedNanos when it arrived, by {@link System#nanoTime}; its deadline counts from then
    */
-  ForwardedRequest accept(ApiRequest request, long arrivedNanos) throws IOException {
-    return new ForwardedRequest(request, arrivedNanos);
+  ForwardedRequest accept(ApiRequest request, Forwarding forwarding, long arrivedNanos)
+      throws IOException {
+    return new ForwardedRequest(request, forwarding, arrivedNanos);
   }
 
-  private static boolean isLong(ApiRequest request) {
+  private static boolean countsAll(ApiRequest request) {
     String query = request.getQueryString();
-    return LONG_CALLS.matcher(request.getMethod() + " " + RawRequestPath.of(request)).matches()
-        || (query != null && query.contains("countAll=true"));
+    return query != null && query.contains("countAll=true");
   }
 
   private boolean forward(
@@ -335,7 +373,7 @@ final class RequestForwarder {
   }
 
   /** Waits while {@code keepWaiting} holds, because a node that loses power sends no error. */
-  private static <T> T await(CompletableFuture<T> response, BooleanSupplier keepWaiting)
+  static <T> T await(CompletableFuture<T> response, BooleanSupplier keepWaiting)
       throws IOException, InterruptedException {
     for (long waitMs = POLL_INTERVAL_MS; ; waitMs = LATE_POLL_INTERVAL_MS) {
       try {
@@ -373,15 +411,19 @@ final class RequestForwarder {
     if (certificate != null) {
       copy.header(ForwardingHeaders.CERTIFICATE, ClientCertificateResolver.encode(certificate));
     }
+    forEachHeader(request, copy::header);
+    return copy.build();
+  }
+
+  private static void forEachHeader(ApiRequest request, BiConsumer<String, String> target) {
     for (String name : Collections.list(request.getHeaderNames())) {
       if (!HOP_BY_HOP_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
         for (String value : Collections.list(request.getHeaders(name))) {
           requireAscii(name, value);
-          copy.header(name, value);
+          target.accept(name, value);
         }
       }
     }
-    return copy.build();
   }
 
   /** Refuses non-ASCII bytes, which the HTTP client would silently replace with {@code ?}. */

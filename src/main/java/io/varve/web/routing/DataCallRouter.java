@@ -9,16 +9,23 @@ import io.varve.web.request.DataCall;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.http.server.PathContainer;
 import org.springframework.stereotype.Component;
 import org.springframework.web.bind.annotation.RequestMethod;
 import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.servlet.mvc.condition.RequestMethodsRequestCondition;
 import org.springframework.web.servlet.mvc.method.RequestMappingInfo;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
+import org.springframework.web.util.pattern.PathPattern;
+import org.springframework.web.util.pattern.PathPatternParser;
 
 /**
  * Serves every {@link DataCall}, which it finds by a lookup of method and path. All other requests
@@ -34,6 +41,12 @@ public final class DataCallRouter implements ApiFilter, SmartInitializingSinglet
   /** The routes by HTTP method. Filled before the server accepts connections. */
   private final Map<String, PathTrie<DataRoute>> routes = new HashMap<>();
 
+  /** The handlers of Spring MVC that declare a placement. */
+  private final List<Placed> placed = new ArrayList<>();
+
+  private record Placed(
+      RequestMethodsRequestCondition methods, PathPattern path, Placement placement) {}
+
   DataCallRouter(
       @Qualifier("requestMappingHandlerMapping")
           ObjectProvider<RequestMappingHandlerMapping> mappings,
@@ -47,11 +60,23 @@ public final class DataCallRouter implements ApiFilter, SmartInitializingSinglet
   /** Reads the mappings, which do not exist yet when the server creates its filters. */
   @Override
   public void afterSingletonsInstantiated() {
-    mappings.getObject().getHandlerMethods().forEach(this::addIfDataCall);
+    mappings.getObject().getHandlerMethods().forEach(this::add);
   }
 
-  private void addIfDataCall(RequestMappingInfo mapping, HandlerMethod handler) {
+  private void add(RequestMappingInfo mapping, HandlerMethod handler) {
     if (!handler.hasMethodAnnotation(DataCall.class)) {
+      Placement placement = Placement.of(handler);
+      if (!placement.equals(Placement.DEFAULT)) {
+        mapping
+            .getPatternValues()
+            .forEach(
+                pattern ->
+                    placed.add(
+                        new Placed(
+                            mapping.getMethodsCondition(),
+                            PathPatternParser.defaultInstance.parse(pattern),
+                            placement)));
+      }
       return;
     }
     for (String pattern : mapping.getPatternValues()) {
@@ -65,9 +90,8 @@ public final class DataCallRouter implements ApiFilter, SmartInitializingSinglet
   @Override
   public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
       throws IOException, ServletException {
-    PathTrie<DataRoute> paths = routes.get(request.getMethod());
-    DataRoute route = paths == null ? null : paths.get(RawRequestPath.of(request));
-    if (route == null || !route.matchesMediaTypes(request)) {
+    DataRoute route = routeOf(request);
+    if (route == null) {
       chain.proceed(response);
       return;
     }
@@ -76,5 +100,26 @@ public final class DataCallRouter implements ApiFilter, SmartInitializingSinglet
     } catch (Exception e) {
       problems.handle(e, request, response);
     }
+  }
+
+  private @Nullable DataRoute routeOf(ApiRequest request) {
+    PathTrie<DataRoute> paths = routes.get(request.getMethod());
+    DataRoute route = paths == null ? null : paths.get(RawRequestPath.of(request));
+    return route != null && route.matchesMediaTypes(request) ? route : null;
+  }
+
+  /** Returns where any request of the API runs in a cluster. */
+  public Placement placementOf(ApiRequest request) {
+    DataRoute route = routeOf(request);
+    if (route != null) {
+      return route.placement();
+    }
+    PathContainer path = PathContainer.parsePath(RawRequestPath.of(request));
+    return placed.stream()
+        .filter(
+            each -> each.path.matches(path) && each.methods.getMatchingCondition(request) != null)
+        .map(Placed::placement)
+        .findFirst()
+        .orElse(Placement.DEFAULT);
   }
 }

@@ -31,6 +31,7 @@ final class DataRoute {
   private final RequestMappingInfo mapping;
   private final HandlerMethod handler;
   private final Endpoint endpoint;
+  private final Placement placement;
   private final List<Argument> arguments;
   private final boolean consumesJson;
   private final boolean producesJson;
@@ -48,6 +49,7 @@ final class DataRoute {
     this.pattern = pattern;
     this.mapping = mapping;
     this.handler = handler.createWithResolvedBean();
+    this.placement = Placement.of(handler);
     this.endpoint = Endpoint.of(handler);
     this.arguments =
         Stream.of(handler.getMethod().getParameters())
@@ -60,6 +62,10 @@ final class DataRoute {
 
   private static boolean hasJson(Set<MediaType> types) {
     return types.contains(MediaType.APPLICATION_JSON);
+  }
+
+  Placement placement() {
+    return placement;
   }
 
   private static Argument argument(

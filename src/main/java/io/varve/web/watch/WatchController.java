@@ -18,6 +18,7 @@ import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
+import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,6 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Streams commits as they are made. */
 @RestController
+@ServedBy(ServedBy.Node.LOCAL_CURRENT)
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Watch", description = "A stream of commits.")
 final class WatchController {

@@ -20,7 +20,14 @@ final class CallIsolationTest {
     ApiRequest shared = ApiRequest.wrap(received, new ByteBudget(1 << 20).open());
     shared.setCaller(new Caller(Identity.ANONYMOUS));
 
-    var call = new CallRequest(shared, "GET", "/v1/kv/a?limit=2", new HeaderList(), new byte[0]);
+    var call =
+        new CallRequest(
+            shared.getServletContext(),
+            "",
+            "GET",
+            "/v1/kv/a?limit=2",
+            new HeaderList(),
+            new byte[0]);
 
     assertThat(call.getQueryString()).isEqualTo("limit=2");
     assertThatThrownBy(() -> call.getParameter("limit"))
@@ -30,7 +37,7 @@ final class CallIsolationTest {
 
   @Test
   void response_methodThatIsNotOverridden_throws() {
-    var call = new CallResponse(new FrameWriter(OutputStream.nullOutputStream(), 1), 0);
+    var call = new FrameWriter(OutputStream.nullOutputStream(), 1).responseTo(0);
     call.setContentType("text/plain");
 
     assertThat(call.getContentType()).isEqualTo("text/plain");

@@ -46,7 +46,7 @@ final class FrameWriterTest {
   }
 
   private Thread respond(int call, int bytes) {
-    OutputStream body = new CallResponse(frames, call).getOutputStream();
+    OutputStream body = frames.responseTo(call).getOutputStream();
     return Thread.ofPlatform()
         .daemon()
         .start(

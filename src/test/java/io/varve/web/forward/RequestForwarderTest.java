@@ -14,6 +14,7 @@ import io.varve.security.TestCertificate;
 import io.varve.web.http.DelegatingServletInputStream;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ServedBy.Forwarding;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.FilterInputStream;
@@ -79,7 +80,9 @@ final class RequestForwarderTest {
     ByteBudget budget = new ByteBudget(100);
     var put = new MockHttpServletRequest("PUT", "/v1/kv/k");
     put.setContent("value".getBytes(StandardCharsets.UTF_8));
-    var _ = forwarder.accept(ApiRequest.wrap(put, budget.open()), System.nanoTime());
+    var _ =
+        forwarder.accept(
+            ApiRequest.wrap(put, budget.open()), Forwarding.SEPARATE, System.nanoTime());
     assertThat(budget.held()).isEqualTo(5);
   }
 
@@ -91,7 +94,7 @@ final class RequestForwarderTest {
     var request = new MockHttpServletRequest("DELETE", "/v1/kv/k");
     request.addHeader(name, "bestellung-ä");
     try (ServerSocket node = listen()) {
-      var forwarded = hasty.accept(wrap(request), System.nanoTime());
+      var forwarded = hasty.accept(wrap(request), Forwarding.SEPARATE, System.nanoTime());
       assertThatThrownBy(() -> forwarded.sendTo(member(node), response, () -> true))
           .hasMessageContaining("only printable ASCII");
     }
@@ -119,7 +122,8 @@ final class RequestForwarderTest {
           }
         };
     try (ServerSocket node = listen()) {
-      RequestForwarder.ForwardedRequest forwarded = forwarder.accept(wrap(put), System.nanoTime());
+      RequestForwarder.ForwardedRequest forwarded =
+          forwarder.accept(wrap(put), Forwarding.SEPARATE, System.nanoTime());
       StoreFailure.expect(
           ErrorCode.REQUEST_TIMEOUT, () -> forwarded.sendTo(member(node), response, () -> true));
     }
@@ -133,7 +137,9 @@ final class RequestForwarderTest {
           CompletableFuture.supplyAsync(() -> respondInPart(node));
       var forwarded =
           forwarder.accept(
-              wrap(new MockHttpServletRequest("GET", "/v1/entries")), System.nanoTime());
+              wrap(new MockHttpServletRequest("GET", "/v1/entries")),
+              Forwarding.SEPARATE,
+              System.nanoTime());
       assertThatThrownBy(
               () -> forwarded.sendTo(member(node), response, () -> !response.isCommitted()))
           .isInstanceOf(IOException.class)
@@ -150,11 +156,17 @@ final class RequestForwarderTest {
         new RequestForwarder("n1", new ForwardingTlsSettings(null), Duration.ofMillis(1));
     try (ServerSocket node = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       var write =
-          hasty.accept(wrap(new MockHttpServletRequest("DELETE", "/v1/kv/k")), System.nanoTime());
+          hasty.accept(
+              wrap(new MockHttpServletRequest("DELETE", "/v1/kv/k")),
+              Forwarding.SEPARATE,
+              System.nanoTime());
       assertThatThrownBy(() -> write.sendTo(member(node), response, () -> true))
           .hasMessage(TransactionErrors.unknownOutcome(new IOException()).getMessage());
       var read =
-          hasty.accept(wrap(new MockHttpServletRequest("GET", "/v1/kv/k")), System.nanoTime());
+          hasty.accept(
+              wrap(new MockHttpServletRequest("GET", "/v1/kv/k")),
+              Forwarding.SEPARATE,
+              System.nanoTime());
       assertThat(read.sendTo(member(node), response, () -> true)).isFalse();
     }
   }
@@ -167,7 +179,11 @@ final class RequestForwarderTest {
       CompletableFuture<Socket> connection =
           CompletableFuture.supplyAsync(() -> respondInPart(node));
       long arrivesLater = System.nanoTime() + Duration.ofHours(1).toNanos(); // the head is in time
-      var read = hasty.accept(wrap(new MockHttpServletRequest("GET", "/v1/entries")), arrivesLater);
+      var read =
+          hasty.accept(
+              wrap(new MockHttpServletRequest("GET", "/v1/entries")),
+              Forwarding.SEPARATE,
+              arrivesLater);
       assertThatThrownBy(() -> read.sendTo(member(node), response, () -> true))
           .hasMessageContaining("the leader timed out or changed");
       connection.join().close();
@@ -183,7 +199,7 @@ final class RequestForwarderTest {
     put.setContent(new byte[1]);
 
     try (ServerSocket node = listen()) {
-      var write = encrypted.accept(wrap(put), System.nanoTime());
+      var write = encrypted.accept(wrap(put), Forwarding.SEPARATE, System.nanoTime());
 
       assertThat(write.sendTo(member(node), response, () -> false)).isFalse();
       assertThat(write.obstacle()).isEqualTo("no connection");
@@ -204,7 +220,9 @@ final class RequestForwarderTest {
       var served = CompletableFuture.supplyAsync(() -> respondInPart(node));
       var write =
           encrypted.accept(
-              wrap(new MockHttpServletRequest("DELETE", "/v1/kv/k")), System.nanoTime());
+              wrap(new MockHttpServletRequest("DELETE", "/v1/kv/k")),
+              Forwarding.SEPARATE,
+              System.nanoTime());
 
       assertThat(write.sendTo(member(node), response, () -> true)).isFalse();
       assertThat(write.obstacle()).isNotNull();

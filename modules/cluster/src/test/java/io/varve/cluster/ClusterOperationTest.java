@@ -6,8 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.cluster.TestCluster.Node;
 import io.varve.cluster.consistency.DigestComparison;
+import io.varve.cluster.model.Member;
 import io.varve.cluster.model.NodeProfile;
-import io.varve.cluster.peer.PeerCall;
+import io.varve.cluster.peer.PeerStream;
+import io.varve.cluster.proto.PeerCall;
+import io.varve.cluster.replica.RaftLogTrimmer;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.model.StoreException;
 import io.varve.testing.FreePorts;
@@ -66,6 +69,30 @@ final class ClusterOperationTest {
   }
 
   @Test
+  void statedHttpAddress_reachesAllNodes_outsideTheRaftLog_andOutlastsRestarts() {
+    try (TestCluster cluster = TestCluster.start(directory, 2, ELECTION_TIMEOUT)) {
+      Node added = cluster.startAnother();
+      cluster.leader().member().add(new Member("n3", added.asMember().address(), "proxy:80", true));
+      assertThat(added.member().running().node().members())
+          .allSatisfy(peer -> assertThat(peer.getDataStreamAddress()).isNullOrEmpty());
+
+      cluster.nodes().forEach(Node::stop);
+      List<Node> others = cluster.nodes().subList(0, 2);
+      others.forEach(Node::start);
+
+      for (Node node : others) {
+        await()
+            .atMost(TIMEOUT)
+            .untilAsserted(
+                () ->
+                    assertThat(node.member().status().members())
+                        .extracting(each -> each.member().http())
+                        .containsExactlyInAnyOrder("localhost:1", "localhost:1", "proxy:80"));
+      }
+    }
+  }
+
+  @Test
   void raftLog_isBoundedInBytes_alsoWhileAMemberIsDown() {
     try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(3))) {
       Node leader = cluster.leader();
@@ -115,14 +142,16 @@ final class ClusterOperationTest {
   @Test
   void leaderWhosePortCloses_isReplacedWithOneElection_butNotBefore() {
     try (TestCluster cluster = TestCluster.start(directory, 3, Duration.ofSeconds(5));
-        LogLines log = new LogLines(ElectionTimer.class)) {
+        LogLines log = new LogLines(ClusterNode.class)) {
       Node leader = cluster.leader();
       leader.put("x", "kept");
       List<Node> followers = followers(cluster);
       long term = leader.member().status().term();
       for (Node follower : followers) {
         assertThat(follower.getCurrent("x")).isEqualTo("kept");
-        assertThat(follower.member().running().elections().preVote(term)).isEqualTo(PeerCall.NONE);
+        var id = follower.member().running().node().id();
+        assertThat(leader.member().running().peers().call(id, PeerCall.PRE_VOTE, term).join())
+            .isEqualTo(PeerStream.NONE);
       }
 
       leader.replicated().divergence().report("The test closes the port, without a transfer.");

@@ -123,7 +123,7 @@ final class FirstFailoverTest {
       assertThat(cluster.leader().member().status().members()).hasSize(4);
 
       first.start();
-      until(() -> !ClusterBootstrap.isUnfinished(first.settings()));
+      until(() -> !first.isFounder());
       assertThat(first.getCurrent("a")).isEqualTo("1");
     }
   }
@@ -138,7 +138,7 @@ final class FirstFailoverTest {
       Files.createFile(first.raftDirectory().resolve("FORMING"));
       cluster.nodes().subList(0, 2).forEach(Node::start);
 
-      until(() -> !ClusterBootstrap.isUnfinished(first.settings()));
+      until(() -> !first.isFounder());
       cluster.leader().put("a", "1");
       assertThat(first.member().status().members()).hasSize(2);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.cluster.TestCluster.Node;
+import io.varve.cluster.standalone.StartCheck;
 import io.varve.model.Key;
 import io.varve.model.StoreException;
 import io.varve.model.Value;

@@ -6,7 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.cluster.TestCluster.Node;
 import io.varve.cluster.model.MemberState;
+import io.varve.cluster.model.RaftView;
 import io.varve.cluster.peer.PeerTestAccess;
+import io.varve.cluster.raft.LocalRaftServer;
+import io.varve.cluster.raft.RaftSampler;
+import io.varve.cluster.standalone.BootstrapPreflight;
+import io.varve.cluster.standalone.ForceStandalone;
 import io.varve.testing.LogLines;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -164,6 +169,31 @@ final class MemberReconcilerTest {
       }
       two.forEach(Node::start);
       assertServe(two, cluster, "after");
+    }
+  }
+
+  /** The cluster simulation has found this case. */
+  @Test
+  void newMember_thatHasMissedItsAddition_votes() {
+    try (TestCluster cluster = TestCluster.startListed(temp, 1, 2)) {
+      cluster.leader().put("first", "kept");
+      LocalRaftServer first = cluster.leader().member().running().node();
+      Node second = cluster.nodes().getLast();
+      try (RaftFaults _ = RaftFaults.dropMembership("n2")) {
+        cluster.list(2);
+        second.start();
+        await().atMost(TestCluster.TIMEOUT).until(() -> first.members().size() == 2);
+        second.kill();
+      }
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(
+              () -> RaftSampler.sample(first),
+              raft -> raft.quorum().previous().isEmpty() && raft.role() != RaftView.Role.LEADER);
+
+      second.start();
+
+      assertServe(cluster.nodes(), cluster, "after");
     }
   }
 

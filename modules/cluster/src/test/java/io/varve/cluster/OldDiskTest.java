@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.cluster.TestCluster.Node;
+import io.varve.cluster.consistency.DivergenceCheck;
 import io.varve.cluster.corrections.LeaderRequestCheck;
 import io.varve.cluster.model.MemberState;
 import io.varve.cluster.replica.DivergenceMarker;

@@ -82,7 +82,7 @@ final class ShutdownQuorumGuardTest {
 
   /** Spring reports a stop again when the management port closes, after the API has closed. */
   @Test
-  void stop_reportedAgain_doesNotWaitAgain() throws InterruptedException {
+  void stop_reportedAgain_doesNotWaitAgain() {
     assertWrites("before");
     nodes.forEach(node -> node.getCurrent("key"));
     nodes.get(1).member().awaitQuorumOfOthers(FOREVER);

@@ -11,7 +11,10 @@ import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.NodeProfile;
+import io.varve.cluster.raft.BootstrapFiles;
 import io.varve.cluster.replica.ReplicatedStore;
+import io.varve.cluster.standalone.ForceStandalone;
+import io.varve.cluster.standalone.StartCheck;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.Key;
 import io.varve.model.StoreErrors;
@@ -217,6 +220,10 @@ final class TestCluster implements AutoCloseable {
       return settings.directory();
     }
 
+    boolean isFounder() {
+      return new BootstrapFiles(raftDirectory()).isFounder();
+    }
+
     ClusterSettings settings() {
       return settings;
     }
@@ -338,11 +345,7 @@ final class TestCluster implements AutoCloseable {
     CompletableFuture<Void> stopWithin(Duration timeout) {
       return CompletableFuture.runAsync(
           () -> {
-            try {
-              member().awaitQuorumOfOthers(timeout);
-            } catch (InterruptedException e) {
-              throw new IllegalStateException(e);
-            }
+            member().awaitQuorumOfOthers(timeout);
             stop();
           },
           task -> Thread.ofPlatform().daemon().start(task));
@@ -384,12 +387,7 @@ final class TestCluster implements AutoCloseable {
     TestCluster cluster = begin(directory, size, electionTimeout, compareInterval);
     cluster.nodes.forEach(node -> node.awaitMembers(size));
     // Only then may the members change again, and the lead.
-    await()
-        .atMost(TIMEOUT)
-        .until(
-            () ->
-                cluster.nodes.stream()
-                    .noneMatch(node -> ClusterBootstrap.isUnfinished(node.settings)));
+    await().atMost(TIMEOUT).until(() -> cluster.nodes.stream().noneMatch(node -> node.isFounder()));
     return cluster;
   }
 
@@ -486,7 +484,7 @@ final class TestCluster implements AutoCloseable {
     List<Node> first = cluster.nodes.subList(0, size);
     first.forEach(Node::start);
     first.forEach(node -> node.awaitMembers(size));
-    await().atMost(TIMEOUT).until(() -> !ClusterBootstrap.isUnfinished(first.getFirst().settings));
+    await().atMost(TIMEOUT).until(() -> !first.getFirst().isFounder());
     return cluster;
   }
 

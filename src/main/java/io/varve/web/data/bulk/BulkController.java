@@ -28,6 +28,7 @@ import io.varve.web.openapi.ApiParams;
 import io.varve.web.problem.ProblemJson;
 import io.varve.web.problem.ProblemWriter;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -130,6 +131,7 @@ final class BulkController {
                         BulkResponse.Done.class,
                         BulkResponse.Ended.class
                       })))
+  @ServedBy(forwarding = ServedBy.Forwarding.LONG)
   @PostMapping(
       path = "/v1/bulk",
       consumes = {MediaType.APPLICATION_NDJSON_VALUE, MediaType.APPLICATION_OCTET_STREAM_VALUE},

@@ -27,6 +27,7 @@ import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,6 +40,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Compares two states of a range, page by page or as one stream. */
 @RestController
+@ServedBy(ServedBy.Node.ANY_CURRENT)
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Ranges and history")
 final class DiffController {

@@ -22,6 +22,7 @@ import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -98,6 +99,7 @@ final class EntriesController {
                       EntryStreamWriter.Failure.class
                     }))
       })
+  @ServedBy(ServedBy.Node.ANY_CURRENT)
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
   EntryPageReader.EntriesResponse page(ApiRequest request, HttpServletResponse response) {
     QueryParameters query = request.query();
@@ -136,6 +138,7 @@ final class EntriesController {
   }
 
   /** Streams the entries, one per line. The revision is held for as long as the client reads. */
+  @ServedBy(ServedBy.Node.ANY_CURRENT)
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_NDJSON_VALUE)
   void stream(ApiRequest request, HttpServletResponse response) throws IOException {
     QueryParameters query = request.query();
@@ -170,6 +173,7 @@ final class EntriesController {
   @ApiParams.Range
   @ApiParams.ReadPoint
   @ApiResponse(responseCode = "200", description = "The number of keys.")
+  @ServedBy(value = ServedBy.Node.ANY_CURRENT, forwarding = ServedBy.Forwarding.LONG)
   @GetMapping(path = "/v1/count", produces = MediaType.APPLICATION_JSON_VALUE)
   CountResponse countKeys(ApiRequest request, HttpServletResponse response) {
     QueryParameters query = request.query();

@@ -24,6 +24,7 @@ import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Instant;
 import java.util.List;
@@ -34,6 +35,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Lists the commits that changed a range. */
 @RestController
+@ServedBy(ServedBy.Node.ANY_CURRENT)
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Ranges and history")
 final class LogController {

@@ -25,6 +25,7 @@ import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +39,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Counts the commits of a range over time. */
 @RestController
+@ServedBy(ServedBy.Node.ANY_CURRENT)
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Ranges and history")
 final class TimelineController {

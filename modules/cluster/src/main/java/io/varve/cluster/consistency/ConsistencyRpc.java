@@ -3,13 +3,15 @@ package io.varve.cluster.consistency;
 import static java.util.Objects.requireNonNull;
 
 import io.varve.cluster.model.Member;
+import io.varve.cluster.peer.PeerMethod;
+import io.varve.cluster.proto.StoreRequest;
 import io.varve.model.PathRedactor;
 import io.varve.model.StoreException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -17,15 +19,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
-import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusException;
-import org.apache.ratis.thirdparty.io.grpc.protobuf.ProtoUtils;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
@@ -36,53 +35,27 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
  */
 final class ConsistencyRpc {
   /*
-   * A call is one request and a stream of responses, on a connection of its own: a large copy must
-   * not delay Raft's messages. How long a call takes depends on the size of the store, so it has no
-   * deadline. Instead, each side gives up when the other one has been silent for too long.
-   *
-   *   request: | Raft id of the called node, ASCII | 00 | argument |
-   *
-   * The id keeps a process that has taken over a member's address from responding for that member.
-   */
-  private static final String SERVICE = "io.varve.Store";
+  * A call is one request and a stream of responses, on a connection of its own: a large copy must
+  * not delay Raft's messages. How long a call takes depends on the size of the store, so it has no
+  * deadline. Instead, each side gives up when the other one has been silent for too long.
+
+  */
 
   private final RaftPeerId self;
   private final Function<Member, ManagedChannel> channels;
   private final Function<RaftPeer, Member> locator;
 
-  /** The methods of the service. Their names and messages must stay the same across versions. */
-  enum Method {
-    REVISION("Revision", Duration.ofSeconds(3)),
-    DIGEST("Digest", Duration.ofMinutes(1)),
-    VERDICT("Verdict", Duration.ofSeconds(10)),
-    COPY("Copy", Duration.ofMinutes(2));
-
-    private final String wireName;
-    private final Duration idleTimeout;
-
-    Method(String wireName, Duration idleTimeout) {
-      this.wireName = wireName;
-      this.idleTimeout = idleTimeout;
-    }
-
-    private MethodDescriptor<BytesValue, BytesValue> descriptor() {
-      return MethodDescriptor.<BytesValue, BytesValue>newBuilder()
-          .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
-          .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, wireName))
-          .setRequestMarshaller(ProtoUtils.marshaller(BytesValue.getDefaultInstance()))
-          .setResponseMarshaller(ProtoUtils.marshaller(BytesValue.getDefaultInstance()))
-          .build();
-    }
-  }
+  /** A method, with the longest silence of a call and the handler of this node. */
+  record Method<R>(PeerMethod<StoreRequest, R> grpc, Duration idleTimeout, Handler<R> handler) {}
 
   /** Takes the responses of a call, one after the other. */
-  interface Responses {
-    void accept(ByteString response) throws IOException;
+  interface Responses<R> {
+    void accept(R response) throws IOException;
   }
 
   /** Serves a method, on a thread of its own. */
-  interface Handler {
-    void serve(ByteString argument, Responses responses) throws IOException;
+  interface Handler<R> {
+    void serve(StoreRequest request, Responses<R> responses) throws IOException;
   }
 
   /** Reports that the called node has refused a call because its own store needs a repair. */
@@ -103,28 +76,44 @@ final class ConsistencyRpc {
     this.channels = channels;
   }
 
-  boolean isSelf(RaftPeer peer) {
-    return peer.getId().equals(self);
-  }
-
   /**
    * Calls {@code peer}, and returns after its last response. Throws if the node refuses the call,
    * does not know the method, or falls silent.
    */
-  void call(RaftPeer peer, Method method, ByteString argument, Responses responses)
+  <R> void call(
+      RaftPeer peer, Method<R> method, StoreRequest.Builder arguments, Responses<R> responses)
       throws IOException {
-    Member member = locator.apply(peer);
+    StoreRequest request = arguments.setRecipient(peer.getId().toString()).build();
+    if (peer.getId().equals(self)) { // a node may be unable to reach its own address
+      method.handler.serve(request, responses);
+      return;
+    }
+    try {
+      call(locator.apply(peer), method.grpc.current(), method.idleTimeout, request, responses);
+    } catch (IOException e) {
+      if (!PeerMethod.isUnknownTo(e)) {
+        throw e;
+      }
+      call(locator.apply(peer), method.grpc.legacy().get(), method.idleTimeout, request, responses);
+    }
+  }
+
+  private <R> void call(
+      Member member,
+      MethodDescriptor<StoreRequest, R> method,
+      Duration idleTimeout,
+      StoreRequest request,
+      Responses<R> responses)
+      throws IOException {
     ManagedChannel channel = channels.apply(member);
     try {
-      BytesValue request = BytesValue.of(addressee(peer.getId()).concat(argument));
       var call =
-          ClientCalls.blockingV2ServerStreamingCall(
-              channel, method.descriptor(), CallOptions.DEFAULT, request);
-      long idleMs = method.idleTimeout.toMillis();
-      for (BytesValue response = call.read(idleMs, TimeUnit.MILLISECONDS);
+          ClientCalls.blockingV2ServerStreamingCall(channel, method, CallOptions.DEFAULT, request);
+      long idleMs = idleTimeout.toMillis();
+      for (R response = call.read(idleMs, TimeUnit.MILLISECONDS);
           response != null;
           response = call.read(idleMs, TimeUnit.MILLISECONDS)) {
-        responses.accept(response.getValue());
+        responses.accept(response);
       }
     } catch (StatusException e) {
       throw e.getStatus().getCode() == Status.Code.DATA_LOSS
@@ -133,7 +122,7 @@ final class ConsistencyRpc {
     } catch (TimeoutException e) {
       throw new IOException(
           "Node %s has sent nothing for %s s."
-              .formatted(member.describe(), method.idleTimeout.toSeconds()),
+              .formatted(member.describe(), idleTimeout.toSeconds()),
           e);
     } catch (InterruptedException _) {
       throw interrupted();
@@ -148,55 +137,45 @@ final class ConsistencyRpc {
         : "The node cannot be reached (%s, %s).".formatted(member.describe(), status.getCode());
   }
 
-  private static ByteString addressee(RaftPeerId id) {
-    return ByteString.copyFromUtf8(id + "\0");
-  }
-
   private static InterruptedIOException interrupted() {
     Thread.currentThread().interrupt();
     return new InterruptedIOException("The call was interrupted.");
   }
 
-  /** Returns the service with which this node responds to the other nodes. */
-  ServerServiceDefinition service(Map<Method, Handler> handlers) {
-    ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(SERVICE);
-    handlers.forEach(
-        (method, handler) ->
-            service.addMethod(
-                method.descriptor(),
-                ServerCalls.asyncServerStreamingCall(
-                    (request, observer) -> {
-                      var call =
-                          new IncomingCall((ServerCallStreamObserver<BytesValue>) observer, method);
-                      Thread.ofPlatform()
-                          .name("varve-store-call")
-                          .daemon()
-                          .start(() -> call.serve(request.getValue(), addressee(self), handler));
-                    })));
-    return service.build();
+  /** Returns the definitions with which this node serves a method. */
+  <R> List<ServerMethodDefinition<?, ?>> service(Method<R> method) {
+    return method.grpc.servedBy(
+        ServerCalls.asyncServerStreamingCall(
+            (request, observer) -> {
+              var call = new IncomingCall<>((ServerCallStreamObserver<R>) observer, method);
+              Thread.ofPlatform()
+                  .name("varve-store-call")
+                  .daemon()
+                  .start(() -> call.serve(request, self, method.handler));
+            }));
   }
 
   /** A call from another node. The responses are sent no faster than that node reads them. */
-  private static final class IncomingCall implements Responses {
-    private final ServerCallStreamObserver<BytesValue> caller;
+  private static final class IncomingCall<R> implements Responses<R> {
+    private final ServerCallStreamObserver<R> caller;
     private final Duration idleTimeout;
     private final Semaphore changes = new Semaphore(0);
 
-    IncomingCall(ServerCallStreamObserver<BytesValue> caller, Method method) {
+    IncomingCall(ServerCallStreamObserver<R> caller, Method<R> method) {
       this.caller = caller;
       this.idleTimeout = method.idleTimeout;
       caller.setOnReadyHandler(changes::release);
       caller.setOnCancelHandler(changes::release);
     }
 
-    void serve(ByteString request, ByteString addressee, Handler handler) {
+    void serve(StoreRequest request, RaftPeerId self, Handler<R> handler) {
       try {
-        if (!request.startsWith(addressee)) {
+        if (!request.getRecipient().equals(self.toString())) {
           throw new IOException(
               "Another node, or this node with a new disk, responds at the address of this"
                   + " member.");
         }
-        handler.serve(request.substring(addressee.size()), this);
+        handler.serve(request, this);
         caller.onCompleted();
       } catch (IOException | RuntimeException e) {
         Status status =
@@ -206,7 +185,7 @@ final class ConsistencyRpc {
     }
 
     @Override
-    public void accept(ByteString response) throws IOException {
+    public void accept(R response) throws IOException {
       try {
         while (!caller.isReady() || caller.isCancelled()) {
           if (caller.isCancelled()
@@ -217,7 +196,7 @@ final class ConsistencyRpc {
       } catch (InterruptedException _) {
         throw interrupted();
       }
-      caller.onNext(BytesValue.of(response));
+      caller.onNext(response);
     }
   }
 

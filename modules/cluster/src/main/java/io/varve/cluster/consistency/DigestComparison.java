@@ -1,5 +1,6 @@
 package io.varve.cluster.consistency;
 
+import io.varve.cluster.model.Quorum;
 import io.varve.model.Revision;
 import io.varve.mvcc.read.StateDigest;
 import java.util.List;
@@ -51,7 +52,7 @@ public record DigestComparison(Revision revision, List<Node> nodes) {
   /** Returns the digest that more than half of all members have, or null if there is none. */
   public @Nullable StateDigest majority() {
     return digests().stream()
-        .filter(digest -> having(digest).size() > nodes.size() / 2)
+        .filter(digest -> having(digest).size() >= Quorum.majorityOf(nodes.size()))
         .findFirst()
         .orElse(null);
   }

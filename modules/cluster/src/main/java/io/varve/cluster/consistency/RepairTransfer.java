@@ -1,7 +1,11 @@
 package io.varve.cluster.consistency;
 
+import com.google.protobuf.ByteString;
 import io.varve.checkpoint.CheckpointReader;
 import io.varve.cluster.model.Member;
+import io.varve.cluster.peer.PeerMethod;
+import io.varve.cluster.proto.CopyResponse;
+import io.varve.cluster.proto.StoreRequest;
 import io.varve.cluster.raft.DurableFiles;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.model.ErrorCode;
@@ -10,28 +14,20 @@ import io.varve.model.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
  * Sends a checkpoint of the store to a node that repairs itself, or receives such a checkpoint.
  * Thread-safe.
  */
 final class RepairTransfer {
-  /*
-   *   argument:         | lowest Raft index that the copy may have (8) |
-   *   first response:   | highest Raft index that the copy may have (8) | bytes of its files (8) |
-   *   other responses:  | length of a file name (1) | name | the next bytes of that file |
-   *
-   * The copy holds its exact position, which may have moved while the checkpoint was created.
-   */
   private static final int CHUNK_BYTES = 1 << 20;
   private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
 
@@ -54,12 +50,15 @@ final class RepairTransfer {
     this.content = content;
   }
 
-  /**
-   * Serves {@link ConsistencyRpc.Method#COPY}. Fails as soon as the store needs a repair itself.
-   */
-  void send(ByteString argument, ConsistencyRpc.Responses responses) throws IOException {
+  ConsistencyRpc.Method<CopyResponse> method() {
+    return new ConsistencyRpc.Method<>(PeerMethod.COPY, Duration.ofMinutes(2), this::sendCopy);
+  }
+
+  /** Sends a copy. Fails as soon as the store needs a repair itself. */
+  private void sendCopy(StoreRequest request, ConsistencyRpc.Responses<CopyResponse> responses)
+      throws IOException {
     requireIntact();
-    long lowestIndex = argument.asReadOnlyByteBuffer().getLong();
+    long lowestIndex = request.getLowestIndex();
     Path work = Files.createDirectories(store.quarantine().workDirectory());
     Path sent = Files.createTempDirectory(work, "sent");
     try {
@@ -72,7 +71,11 @@ final class RepairTransfer {
                 .formatted(index, lowestIndex));
       }
       long highestIndex = store.position().applied().entry().getIndex();
-      responses.accept(encode(highestIndex).concat(encode(bytesOf(database))));
+      responses.accept(
+          CopyResponse.newBuilder()
+              .setHighestIndex(highestIndex)
+              .setTotalBytes(bytesOf(database))
+              .build());
       for (Path file : list(database)) {
         send(file, responses);
       }
@@ -81,15 +84,15 @@ final class RepairTransfer {
     }
   }
 
-  private void send(Path file, ConsistencyRpc.Responses responses) throws IOException {
-    ByteString name = ByteString.copyFromUtf8(String.valueOf(file.getFileName()));
-    ByteString head = ByteString.copyFrom(new byte[] {(byte) name.size()}).concat(name);
+  private void send(Path file, ConsistencyRpc.Responses<CopyResponse> responses)
+      throws IOException {
+    var part = CopyResponse.newBuilder().setFileName(String.valueOf(file.getFileName()));
     try (InputStream source = Files.newInputStream(file)) {
       byte[] chunk;
       do {
         requireIntact();
         chunk = source.readNBytes(CHUNK_BYTES);
-        responses.accept(head.concat(ByteString.copyFrom(chunk)));
+        responses.accept(part.setContent(ByteString.copyFrom(chunk)).build());
       } while (chunk.length == CHUNK_BYTES);
     }
   }
@@ -130,7 +133,7 @@ final class RepairTransfer {
     DurableFiles.deleteTree(database);
     Download download = new Download(Files.createDirectories(database));
     try {
-      calls.call(source, ConsistencyRpc.Method.COPY, encode(lowestIndex), download);
+      calls.call(source, method(), StoreRequest.newBuilder().setLowestIndex(lowestIndex), download);
     } finally {
       offeredBytes = download.missingBytes > 0 ? download.totalBytes : 0;
     }
@@ -161,7 +164,7 @@ final class RepairTransfer {
   }
 
   /** Writes the responses of one call to files. */
-  static final class Download implements ConsistencyRpc.Responses {
+  static final class Download implements ConsistencyRpc.Responses<CopyResponse> {
     private final Path database;
     private boolean hasHeader;
     private long highestIndex;
@@ -173,22 +176,20 @@ final class RepairTransfer {
     }
 
     @Override
-    public void accept(ByteString response) throws IOException {
+    public void accept(CopyResponse response) throws IOException {
       if (hasHeader) {
         append(response);
       } else {
         hasHeader = true;
-        ByteBuffer head = response.asReadOnlyByteBuffer();
-        highestIndex = head.getLong();
-        totalBytes = head.getLong();
+        highestIndex = response.getHighestIndex();
+        totalBytes = response.getTotalBytes();
         missingBytes = totalBytes;
       }
       requireDiskSpace(database, missingBytes); // each time, since others write to the disk too
     }
 
-    private void append(ByteString response) throws IOException {
-      int nameEnd = 1 + Byte.toUnsignedInt(response.byteAt(0));
-      String name = response.substring(1, nameEnd).toStringUtf8();
+    private void append(CopyResponse response) throws IOException {
+      String name = response.getFileName();
       if (!FILE_NAME.matcher(name).matches()) {
         throw new IOException(
             "The source node has sent a file with an invalid name; the copy is discarded.");
@@ -196,14 +197,10 @@ final class RepairTransfer {
       try (OutputStream file =
           Files.newOutputStream(
               database.resolve(name), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-        response.substring(nameEnd).writeTo(file);
+        response.getContent().writeTo(file);
       }
-      missingBytes -= response.size() - nameEnd;
+      missingBytes -= response.getContent().size();
     }
-  }
-
-  private static ByteString encode(long number) {
-    return ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(number).flip());
   }
 
   /** A file that a compaction has just deleted counts as empty. */

@@ -1,10 +1,13 @@
 package io.varve.cluster.consistency;
 
-import static java.util.Objects.requireNonNull;
-
 import io.varve.cluster.consistency.ConsistencyRpc.Method;
 import io.varve.cluster.consistency.ConsistencyRpc.NeedsRepairException;
 import io.varve.cluster.model.Member;
+import io.varve.cluster.peer.PeerMethod;
+import io.varve.cluster.proto.DigestResponse;
+import io.varve.cluster.proto.Empty;
+import io.varve.cluster.proto.RevisionResponse;
+import io.varve.cluster.proto.StoreRequest;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
@@ -14,19 +17,17 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.StateDigest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -34,11 +35,8 @@ import org.slf4j.event.Level;
 /** Compares the stores of the members, and takes part in their comparisons. Thread-safe. */
 final class StoreComparer {
   /*
-   * Any node can run a comparison. It calls all members at once, three times:
-   *
-   *   Revision   -> | 1 if it leads, else 0 (1) | newest revision (8) |
-   *   Digest     | revision (8) |  ->  an empty response per page, then | keys (8) | SHA-256, hex |
-   *   Verdict    | revision (8) | name of the verdict |
+   * Any node can run a comparison. It calls all members at once, three times: for their newest
+   * revisions, for their digests, and with their verdicts.
    *
    * The agreed revision is the leader's newest. Only committed entries are visible, so every node
    * reaches that revision with the same state. Each opens a snapshot as soon as it has the
@@ -55,33 +53,36 @@ final class StoreComparer {
 
   private final ReplicatedStore store;
   private final ConsistencyRpc calls;
+  private final Method<RevisionResponse> revisionMethod =
+      new Method<>(
+          PeerMethod.REVISION,
+          Duration.ofSeconds(3),
+          reportingCorruption((_, responses) -> sendRevision(responses)));
+  private final Method<DigestResponse> digestMethod =
+      new Method<>(PeerMethod.DIGEST, Duration.ofMinutes(1), reportingCorruption(this::sendDigest));
+  private final Method<Empty> verdictMethod =
+      new Method<>(
+          PeerMethod.VERDICT, Duration.ofSeconds(10), (request, _) -> applyVerdict(request));
 
   /** When this node last received a verdict, or was started. */
   private volatile long comparedNanos = System.nanoTime();
 
   private volatile boolean isUndecided;
 
-  /** The newest revision of a node. */
-  private record Newest(boolean isLeader, long revision) {}
-
   StoreComparer(ReplicatedStore store, ConsistencyRpc calls) {
     this.store = store;
     this.calls = calls;
   }
 
-  /** Returns the handlers of the three calls. */
-  Map<Method, ConsistencyRpc.Handler> handlers() {
-    return Map.of(
-        Method.REVISION, reportingCorruption((_, responses) -> sendRevision(responses)),
-        Method.DIGEST, reportingCorruption(this::sendDigest),
-        Method.VERDICT, (argument, _) -> applyVerdict(argument));
+  List<Method<?>> methods() {
+    return List.of(revisionMethod, digestMethod, verdictMethod);
   }
 
   /**
    * Wraps a handler so that the caller can distinguish a store that needs a repair from a store
    * that is only behind or reopening.
    */
-  private ConsistencyRpc.Handler reportingCorruption(ConsistencyRpc.Handler handler) {
+  private <R> ConsistencyRpc.Handler<R> reportingCorruption(ConsistencyRpc.Handler<R> handler) {
     return (argument, responses) -> {
       try {
         handler.serve(argument, responses);
@@ -107,19 +108,21 @@ final class StoreComparer {
   /** Collects the digests of {@code members}, which changes nothing on them. */
   DigestComparison compare(Collection<RaftPeer> members) throws InterruptedException {
     List<RaftPeer> peers = List.copyOf(members);
-    List<CompletableFuture<Newest>> newest = callAll(peers, this::revisionOf);
+    List<CompletableFuture<RevisionResponse>> newest = callAll(peers, this::revisionOf);
     long revision =
         newest.stream()
             .filter(each -> !each.isCompletedExceptionally())
             .map(CompletableFuture::join)
-            .max(Comparator.comparing(Newest::isLeader).thenComparingLong(Newest::revision))
-            .map(Newest::revision)
+            .max(
+                Comparator.comparing(RevisionResponse::getLeader)
+                    .thenComparingLong(RevisionResponse::getRevision))
+            .map(RevisionResponse::getRevision)
             .orElse(0L);
     List<CompletableFuture<DigestComparison.Node>> nodes =
         callAll(
             peers,
             peer -> {
-              CompletableFuture<Newest> asked = newest.get(peers.indexOf(peer));
+              CompletableFuture<RevisionResponse> asked = newest.get(peers.indexOf(peer));
               return asked.isCompletedExceptionally()
                   ? unavailable(peer, asked.exceptionNow())
                   : digestOf(peer, revision);
@@ -178,15 +181,15 @@ final class StoreComparer {
     return results;
   }
 
-  private Newest revisionOf(RaftPeer peer) {
-    ByteBuffer response = call(peer, Method.REVISION, ByteString.EMPTY).asReadOnlyByteBuffer();
-    return new Newest(response.get() == 1, response.getLong());
+  private RevisionResponse revisionOf(RaftPeer peer) {
+    return call(peer, revisionMethod, StoreRequest.newBuilder()).orElseThrow();
   }
 
   private DigestComparison.Node digestOf(RaftPeer peer, long revision) {
     try {
-      ByteString response = call(peer, Method.DIGEST, encode(revision, ""));
-      StateDigest digest = new StateDigest(number(response), text(response));
+      DigestResponse response =
+          call(peer, digestMethod, StoreRequest.newBuilder().setRevision(revision)).orElseThrow();
+      StateDigest digest = new StateDigest(response.getKeys(), response.getSha256());
       return new DigestComparison.Node(Member.idOf(peer.getId()), digest, null, false);
     } catch (RuntimeException e) {
       return unavailable(peer, e);
@@ -212,7 +215,13 @@ final class StoreComparer {
       return false;
     }
     try {
-      var _ = call(peer, Method.VERDICT, encode(comparison.revision().value(), verdict.name()));
+      var _ =
+          call(
+              peer,
+              verdictMethod,
+              StoreRequest.newBuilder()
+                  .setRevision(comparison.revision().value())
+                  .setVerdict(verdict.name()));
       return true;
     } catch (RuntimeException e) {
       log.warn(
@@ -224,34 +233,30 @@ final class StoreComparer {
     }
   }
 
-  /**
-   * Returns the last response of a call. A call to this node itself is handled locally, because a
-   * node may be unable to reach its own address.
-   */
-  private ByteString call(RaftPeer peer, Method method, ByteString argument) {
-    AtomicReference<ByteString> last = new AtomicReference<>(ByteString.EMPTY);
+  /** Returns the last response of a call. */
+  private <R> Optional<R> call(RaftPeer peer, Method<R> method, StoreRequest.Builder request) {
+    AtomicReference<R> last = new AtomicReference<>();
     try {
-      if (calls.isSelf(peer)) {
-        requireNonNull(handlers().get(method)).serve(argument, last::set);
-      } else {
-        calls.call(peer, method, argument, last::set);
-      }
+      calls.call(peer, method, request, last::set);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return requireNonNull(last.get());
+    return Optional.ofNullable(last.get());
   }
 
-  private void sendRevision(ConsistencyRpc.Responses responses) throws IOException {
-    store.quarantine().requireTrusted();
-    ByteBuffer response = ByteBuffer.allocate(1 + Long.BYTES);
-    response.put((byte) (store.isLeading() ? 1 : 0)).putLong(store.sessions().visible().value());
-    responses.accept(ByteString.copyFrom(response.flip()));
-  }
-
-  private void sendDigest(ByteString argument, ConsistencyRpc.Responses responses)
+  private void sendRevision(ConsistencyRpc.Responses<RevisionResponse> responses)
       throws IOException {
-    Revision revision = new Revision(number(argument));
+    store.quarantine().requireTrusted();
+    responses.accept(
+        RevisionResponse.newBuilder()
+            .setLeader(store.isLeading())
+            .setRevision(store.sessions().visible().value())
+            .build());
+  }
+
+  private void sendDigest(StoreRequest request, ConsistencyRpc.Responses<DigestResponse> responses)
+      throws IOException {
+    Revision revision = new Revision(request.getRevision());
     MvccStore open = store.sessions().store();
     try {
       var _ = open.awaitVisible(revision, CATCH_UP_TIMEOUT); // the snapshot says what is missing
@@ -260,39 +265,27 @@ final class StoreComparer {
       throw StoreErrors.shuttingDown();
     }
     StateDigest digest = open.digest(revision, () -> sendProgress(responses));
-    responses.accept(encode(digest.keys(), digest.sha256()));
+    responses.accept(
+        DigestResponse.newBuilder().setKeys(digest.keys()).setSha256(digest.sha256()).build());
   }
 
-  private void sendProgress(ConsistencyRpc.Responses responses) {
+  private void sendProgress(ConsistencyRpc.Responses<DigestResponse> responses) {
     store.quarantine().requireTrusted();
     try {
-      responses.accept(ByteString.EMPTY);
+      responses.accept(DigestResponse.getDefaultInstance());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private void applyVerdict(ByteString argument) {
-    DigestComparison.Verdict verdict = DigestComparison.Verdict.valueOf(text(argument));
+  private void applyVerdict(StoreRequest request) {
+    DigestComparison.Verdict verdict = DigestComparison.Verdict.valueOf(request.getVerdict());
     comparedNanos = System.nanoTime();
     isUndecided = verdict == DigestComparison.Verdict.UNDECIDED;
     if (verdict == DigestComparison.Verdict.DIFFERS) {
       store
           .quarantine()
-          .start("The store differs from the majority at revision " + number(argument) + ".");
+          .start("The store differs from the majority at revision " + request.getRevision() + ".");
     }
-  }
-
-  private static ByteString encode(long number, String text) {
-    return ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(number).flip())
-        .concat(ByteString.copyFromUtf8(text));
-  }
-
-  private static long number(ByteString message) {
-    return message.asReadOnlyByteBuffer().getLong();
-  }
-
-  private static String text(ByteString message) {
-    return message.substring(Long.BYTES).toStringUtf8();
   }
 }

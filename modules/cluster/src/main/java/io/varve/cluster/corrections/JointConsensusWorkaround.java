@@ -2,6 +2,8 @@ package io.varve.cluster.corrections;
 
 import java.lang.reflect.Method;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 
@@ -24,10 +26,30 @@ final class JointConsensusWorkaround {
    * division makes this node a voter.
    */
   static void complete(RaftServer.Division division) {
+    if (division.getRaftConf().getPeer(division.getId()) != null) {
+      startAsFollower(division);
+    }
+  }
+
+  /**
+   * Lets a new member vote that has missed the entry which added it. A candidate that asks has that
+   * entry, and may have no majority without this node.
+   */
+  static void prepareVote(RaftServer.Division division, RequestVoteRequestProto request) {
+    if (division.getRaftConf().getPeer(division.getId()) == null
+        && division
+                .getRaftConf()
+                .getPeer(RaftPeerId.valueOf(request.getServerRequest().getRequestorId()))
+            != null
+        && request.hasCandidateLastEntry()) {
+      startAsFollower(division);
+    }
+  }
+
+  private static void startAsFollower(RaftServer.Division division) {
     // Ratis holds this lock when the call of a leader starts the follower.
     synchronized (division) {
-      if (division.getInfo().getLifeCycleState() != LifeCycle.State.STARTING
-          || division.getRaftConf().getPeer(division.getId()) == null) {
+      if (division.getInfo().getLifeCycleState() != LifeCycle.State.STARTING) {
         return;
       }
       try {

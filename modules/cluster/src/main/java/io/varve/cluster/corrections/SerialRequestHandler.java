@@ -261,6 +261,7 @@ final class SerialRequestHandler implements RaftServerProtocol {
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
     Division division = divisionOf(request.getServerRequest());
+    JointConsensusWorkaround.prepareVote(division, request);
     if (request.getPreVote()) {
       return ratis.join().requestVote(request);
     }

@@ -83,6 +83,8 @@
  *   <li>A node that restarts during a change of members does not vote. Script {@code
  *       restarts-a-joint-member-without-a-vote}; {@code
  *       MemberReconcilerTest.nodes_thatRestartInAChange*}.
+ *   <li>A new member that has missed its addition does not vote. No script; {@code
+ *       MemberReconcilerTest.newMember_*}.
  * </ul>
  *
  * <h2>{@code TornWriteRepair}</h2>
@@ -114,6 +116,8 @@
  *   <li>A server keeps the first address that it has seen for a member ({@code MemberAddresses}).
  *       Script {@code keeps-the-first-address-of-a-member}; {@code
  *       ClusterOperationTest.allNodes_move*}.
+ *   <li>Listing the segments deletes a new segment ({@code RaftSegment}). Script {@code
+ *       deletes-a-segment-that-it-lists}; {@code RaftSegmentTest}.
  * </ul>
  *
  * <p>Three more faults need no correction, because Varve avoids what causes them: it has its own

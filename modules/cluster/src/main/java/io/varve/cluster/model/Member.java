@@ -62,9 +62,14 @@ public record Member(String id, InetSocketAddress address, String http, boolean 
     return address.getHostString() + ":" + port;
   }
 
-  /** Returns the id by which Ratis knows the node {@code id} with this incarnation. */
+  /** Returns the id of the node {@code id} together with its disk. */
+  public static String memberId(String id, String incarnation) {
+    return id + INCARNATION_SEPARATOR + incarnation;
+  }
+
+  /** Returns the {@link #memberId} as Ratis takes it. */
   public static RaftPeerId peerId(String id, String incarnation) {
-    return RaftPeerId.valueOf(id + INCARNATION_SEPARATOR + incarnation);
+    return RaftPeerId.valueOf(memberId(id, incarnation));
   }
 
   /** Returns the id of the node with this Ratis id. */
@@ -81,30 +86,22 @@ public record Member(String id, InetSocketAddress address, String http, boolean 
     return end < 0 ? peer : peer.substring(0, end);
   }
 
-  /**
-   * Returns this member as a Ratis peer. Ratis stores the addresses of all members on each member.
-   */
-  public RaftPeer toPeer(String incarnation) {
-    return RaftPeer.newBuilder()
-        .setId(peerId(id, incarnation))
-        .setAddress(address)
-        .setDataStreamAddress(http) // a protocol of Ratis that is not used here
-        .setClientAddress(isHttpStated ? http : null) // only a mark: no Ratis client is used
-        .build();
+  /** Returns this member as a Ratis peer, which has no field for the HTTP address. */
+  public RaftPeer toPeer(String memberId) {
+    return RaftPeer.newBuilder().setId(memberId).setAddress(address).build();
+  }
+
+  public HttpAddress httpAddress() {
+    return new HttpAddress(http, isHttpStated);
   }
 
   /**
    * Returns the member of a Ratis peer. Leaves the address unresolved, because the address may
    * change, and a name server may not respond.
    */
-  public static Member of(RaftPeer peer) {
-    String address = peer.getAddress();
-    int colon = address.lastIndexOf(':');
-    String http = peer.getDataStreamAddress();
-    // Version 0.3.0 sets no mark, but never guesses another host.
-    boolean isStated =
-        http.equals(peer.getClientAddress()) || !http.startsWith(address.substring(0, colon + 1));
-    return new Member(idOf(peer.getId()), parseAddress(address), http, isStated);
+  public static Member of(RaftPeer peer, HttpAddress http) {
+    return new Member(
+        idOf(peer.getId()), parseAddress(peer.getAddress()), http.hostAndPort(), http.isStated());
   }
 
   /** Returns the unresolved address that Ratis writes as {@code HOST:PORT}. */

@@ -1,6 +1,6 @@
 package io.varve.cluster.model;
 
-/** The state of a node in its cluster, with the transitions that are legal. */
+/** The state of a node in its cluster. */
 public enum MemberState {
   /** The Raft server of the node is starting, for the first time or after a failure. */
   STARTING,
@@ -42,35 +42,6 @@ public enum MemberState {
 
   /** The node is shut down. */
   CLOSED;
-
-  /**
-   * Whether {@code next} may follow this state. Because the Raft role is only sampled periodically,
-   * any role may follow any other role. A failed or repaired node takes a role only through {@link
-   * #STARTING}.
-   */
-  boolean mayPrecede(MemberState next) {
-    return switch (this) {
-      case STARTING,
-          JOINING,
-          CANDIDATE,
-          FOLLOWER,
-          LAGGING,
-          DISK_FULL,
-          ELECTED,
-          LEADER,
-          REMOVED,
-          STALLED ->
-          next != STARTING;
-      case FAILED -> next == STARTING || next == REPAIRING || next.hasLeft();
-      case REPAIRING -> next == STARTING || next == FAILED || next.hasLeft();
-      case DUPLICATE, DIVERGED -> next == CLOSED;
-      case CLOSED -> false;
-    };
-  }
-
-  private boolean hasLeft() {
-    return this == DUPLICATE || this == DIVERGED || this == CLOSED;
-  }
 
   /** Whether the node is out of service, whatever its role in Raft is. */
   public boolean isOutOfService() {

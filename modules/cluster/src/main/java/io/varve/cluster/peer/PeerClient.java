@@ -1,7 +1,13 @@
 package io.varve.cluster.peer;
 
+import com.google.protobuf.ByteString;
 import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.Handshake;
+import io.varve.cluster.model.HttpAddress;
 import io.varve.cluster.model.Member;
+import io.varve.cluster.proto.Empty;
+import io.varve.cluster.proto.HandshakeRequest;
+import io.varve.cluster.proto.HandshakeResponse;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -10,28 +16,28 @@ import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ClientInterceptors;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
-import org.apache.ratis.thirdparty.io.grpc.protobuf.ProtoUtils;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.MetadataUtils;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
@@ -49,12 +55,8 @@ public final class PeerClient {
    * The padding of a probe, which is larger than a jumbo frame. The probe then detects a network
    * that drops large packets, which would drop Raft entries too.
    */
-  private static final BytesValue PADDING = BytesValue.of(ByteString.copyFrom(new byte[10_000]));
-
-  private static final String SERVICE = "io.varve.Node";
-  private static final MethodDescriptor<BytesValue, BytesValue> HANDSHAKE = method("Greet");
-  private static final MethodDescriptor<BytesValue, BytesValue> PREPARE_TO_JOIN =
-      method("AwaitGroup");
+  private static final HandshakeRequest PADDING =
+      HandshakeRequest.newBuilder().setPadding(ByteString.copyFrom(new byte[10_000])).build();
 
   /** The id of the node that sends a handshake. */
   private static final Metadata.Key<String> CALLER =
@@ -71,53 +73,56 @@ public final class PeerClient {
     this.tls = GrpcConfigKeys.TLS.conf(ClusterSettings.Tls.parameters(settings.tls()));
   }
 
-  private static MethodDescriptor<BytesValue, BytesValue> method(String name) {
-    return MethodDescriptor.<BytesValue, BytesValue>newBuilder()
-        .setType(MethodDescriptor.MethodType.UNARY)
-        .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, name))
-        .setRequestMarshaller(ProtoUtils.marshaller(BytesValue.getDefaultInstance()))
-        .setResponseMarshaller(ProtoUtils.marshaller(BytesValue.getDefaultInstance()))
-        .build();
+  /**
+   * Returns the service for handshakes. {@code onCall} receives the id that a calling node claims,
+   * and the address of its connection.
+   */
+  public List<ServerMethodDefinition<?, ?>> handshakeService(
+      Supplier<Handshake> handshake, BiConsumer<String, InetAddress> onCall) {
+    ServerCallHandler<HandshakeRequest, HandshakeResponse> handler =
+        unaryHandler(_ -> HandshakeCodec.encode(handshake.get(), clock.millis()));
+    return PeerMethod.HANDSHAKE.servedBy(
+        (call, headers) -> {
+          String caller = headers.get(CALLER);
+          if (caller != null
+              && call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
+                  instanceof InetSocketAddress from) {
+            onCall.accept(caller, from.getAddress());
+          }
+          return handler.startCall(call, headers);
+        });
+  }
+
+  /** Returns the service for {@link #prepareToJoin}. */
+  public static List<ServerMethodDefinition<?, ?>> joinService(
+      Consumer<Map<String, HttpAddress>> prepare) {
+    return PeerMethod.JOIN.servedBy(
+        unaryHandler(
+            members -> {
+              prepare.accept(HttpAddress.decode(members));
+              return Empty.getDefaultInstance();
+            }));
   }
 
   /**
-   * Returns the service with which this node responds to others.
-   *
-   * @param prepareToJoin makes this node wait to become a member
-   * @param onCall receives the id that a calling node claims, and the address of its connection
+   * Whether a process other than {@code own} responds as this node, at the address of this node.
    */
-  public ServerServiceDefinition service(
-      Supplier<Handshake> handshake,
-      Runnable prepareToJoin,
-      BiConsumer<String, InetAddress> onCall) {
-    var handler = unaryHandler(() -> handshake.get().encode(clock.millis()));
-    return ServerServiceDefinition.builder(SERVICE)
-        .addMethod(
-            HANDSHAKE,
-            (call, headers) -> {
-              String caller = headers.get(CALLER);
-              if (caller != null
-                  && call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
-                      instanceof InetSocketAddress from) {
-                onCall.accept(caller, from.getAddress());
-              }
-              return handler.startCall(call, headers);
-            })
-        .addMethod(
-            PREPARE_TO_JOIN,
-            unaryHandler(
-                () -> {
-                  prepareToJoin.run();
-                  return new byte[0];
-                }))
-        .build();
+  public boolean isIdTaken(String own) {
+    try {
+      Handshake there = handshake(settings.self());
+      return there.clusterName().equals(settings.clusterName())
+          && there.nodeId().equals(settings.nodeId())
+          && !there.process().equals(own);
+    } catch (IOException _) {
+      return false;
+    }
   }
 
-  private static ServerCallHandler<BytesValue, BytesValue> unaryHandler(Supplier<byte[]> response) {
+  private static <Q, R> ServerCallHandler<Q, R> unaryHandler(Function<Q, R> response) {
     return ServerCalls.asyncUnaryCall(
-        (_, asked) -> {
+        (request, asked) -> {
           try {
-            asked.onNext(BytesValue.of(ByteString.copyFrom(response.get())));
+            asked.onNext(response.apply(request));
             asked.onCompleted();
           } catch (RuntimeException e) {
             asked.onError(Status.INTERNAL.withDescription(e.getMessage()).asException());
@@ -129,7 +134,7 @@ public final class PeerClient {
   public Handshake handshake(Member node) throws IOException {
     ManagedChannel channel = channelTo(node);
     try {
-      return handshake(channel, BytesValue.getDefaultInstance(), TIMEOUT);
+      return handshake(channel, HandshakeRequest.getDefaultInstance(), TIMEOUT);
     } finally {
       channel.shutdownNow();
     }
@@ -157,41 +162,47 @@ public final class PeerClient {
     return handshake(channel, PADDING, PROBE_TIMEOUT);
   }
 
-  private Handshake handshake(Channel channel, BytesValue request, Duration timeout)
+  private Handshake handshake(Channel channel, HandshakeRequest request, Duration timeout)
       throws IOException {
     long askedMs = clock.millis();
     Metadata headers = new Metadata();
     headers.put(CALLER, settings.nodeId());
     Channel named =
         ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
-    byte[] response = call(named, HANDSHAKE, request, timeout);
-    return Handshake.decode(response, askedMs, clock.millis());
+    HandshakeResponse response = call(named, PeerMethod.HANDSHAKE, request, timeout);
+    return HandshakeCodec.decode(response, askedMs, clock.millis());
   }
 
   /** Makes a node wait to become a member. Throws if it does not respond, or refuses. */
-  public void prepareToJoin(Member node) throws IOException {
+  public void prepareToJoin(Member node, Map<String, HttpAddress> members) throws IOException {
     ManagedChannel channel = channelTo(node);
     try {
-      var _ = call(channel, PREPARE_TO_JOIN, BytesValue.getDefaultInstance(), TIMEOUT);
+      var _ = call(channel, PeerMethod.JOIN, HttpAddress.encode(members), TIMEOUT);
     } finally {
       channel.shutdownNow();
     }
   }
 
-  private static byte[] call(
-      Channel channel,
-      MethodDescriptor<BytesValue, BytesValue> method,
-      BytesValue request,
-      Duration timeout)
-      throws IOException {
+  private static <Q, R> R call(
+      Channel channel, PeerMethod<Q, R> method, Q request, Duration timeout) throws IOException {
     CallOptions options =
         CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     try {
-      return ClientCalls.blockingUnaryCall(channel, method, options, request)
-          .getValue()
-          .toByteArray();
+      return call(channel, method, request, options);
     } catch (StatusRuntimeException e) {
       throw new IOException(reason(e, timeout), e);
+    }
+  }
+
+  private static <Q, R> R call(
+      Channel channel, PeerMethod<Q, R> method, Q request, CallOptions options) {
+    try {
+      return ClientCalls.blockingUnaryCall(channel, method.current(), options, request);
+    } catch (StatusRuntimeException e) {
+      if (!PeerMethod.isUnknownTo(e)) {
+        throw e;
+      }
+      return ClientCalls.blockingUnaryCall(channel, method.legacy().get(), options, request);
     }
   }
 

@@ -1,9 +1,10 @@
 package io.varve.cluster.peer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.cluster.model.Handshake;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.NodeProfile;
-import io.varve.cluster.model.ShutdownPhase;
+import io.varve.cluster.proto.PeerCall;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -11,6 +12,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -60,9 +62,9 @@ public final class PeerConnection implements AutoCloseable {
   @GuardedBy("this")
   private @Nullable ManagedChannel calls;
 
-  /** The channel for forwarded requests of clients, which may be large. */
+  /** The stream for forwarded calls of clients, which may be large. */
   @GuardedBy("this")
-  private @Nullable ManagedChannel forwarding;
+  private @Nullable ForwardingStream forwarding;
 
   /** The stream on {@link #calls}. */
   @GuardedBy("this")
@@ -78,6 +80,10 @@ public final class PeerConnection implements AutoCloseable {
   private volatile @Nullable Handshake handshake;
   private volatile boolean isReachable = true;
   private volatile int httpPort;
+  private volatile boolean isLegacy;
+
+  /** Ends the pause after a failed probe, when the member calls this node. */
+  private final Semaphore wakeUp = new Semaphore(0);
 
   /** When the port began to refuse connections; null unless it has refused the last probe. */
   private volatile @Nullable Long refusedNanos;
@@ -130,14 +136,17 @@ public final class PeerConnection implements AutoCloseable {
     return member;
   }
 
-  /** Whether the member has said in its last response that it was told to stop. */
-  public boolean isStopping() {
-    Handshake last = handshake;
-    return last != null && last.shutdownPhase() != ShutdownPhase.RUNNING;
-  }
-
   void recordCaller(InetAddress from) {
     calledFrom.set(from);
+    if (!isReachable) {
+      wakeUp.release();
+    }
+  }
+
+  void refresh(Handshake newer) {
+    if (isReachable) {
+      handshake = newer;
+    }
   }
 
   /** False if the last probe has failed. */
@@ -148,49 +157,47 @@ public final class PeerConnection implements AutoCloseable {
   CompletableFuture<Long> call(PeerCall call, long term) {
     PeerStream open = stream();
     return open == null
-        ? CompletableFuture.completedFuture(PeerCall.NONE)
+        ? CompletableFuture.completedFuture(PeerStream.NONE)
         : open.send(call, term).whenComplete((_, error) -> recordResult(error));
   }
 
-  /** Sends the request of a client, as {@link ForwardedCall#send} does. */
-  CompletableFuture<byte[]> forward(byte[] request) {
-    ManagedChannel channel = forwardingChannel();
-    if (channel == null) {
-      return ForwardedCall.notSent();
-    }
-    CompletableFuture<byte[]> response = ForwardedCall.send(channel, request);
-    var _ = response.whenComplete((_, error) -> replaceAfter(error, channel));
-    return response;
-  }
-
-  private synchronized @Nullable ManagedChannel forwardingChannel() {
-    if (forwarding == null && isReachable && !isClosed) {
-      forwarding = peerClient.channelTo(member);
-    }
-    return isReachable ? forwarding : null;
+  /** Whether the member runs version 0.4.0, as far as its last handshake tells. */
+  public boolean isLegacy() {
+    return isLegacy;
   }
 
   /**
-   * Replaces the connection for forwarded requests after a failure, because that connection may be
-   * broken although probes get through. Requests in flight on the old connection continue.
+   * Returns the stream for the calls of clients, which connects at once; null if the member is
+   * down.
    */
-  private synchronized void replaceAfter(@Nullable Throwable error, ManagedChannel channel) {
-    if (error != null && channel.equals(forwarding)) {
-      forwarding = null;
-      channel.shutdown();
+  synchronized @Nullable ForwardingStream forwarding() {
+    if (!isReachable || isClosed) {
+      return null;
     }
+    if (isLegacy) {
+      return new ForwardingStream(callsChannel(), true, () -> {});
+    }
+    if (forwarding == null || forwarding.isRetired()) {
+      ManagedChannel channel = peerClient.channelTo(member);
+      forwarding = new ForwardingStream(channel, false, channel::shutdownNow);
+    }
+    return forwarding;
+  }
+
+  private synchronized ManagedChannel callsChannel() {
+    if (calls == null) {
+      calls = peerClient.channelTo(member);
+      lastSuccessNanos = System.nanoTime();
+    }
+    return calls;
   }
 
   private synchronized @Nullable PeerStream stream() {
     if (isClosed) {
       return null;
     }
-    if (calls == null) {
-      calls = peerClient.channelTo(member);
-      lastSuccessNanos = System.nanoTime();
-    }
     if (stream == null || !stream.isOpen()) {
-      stream = new PeerStream(calls, id);
+      stream = new PeerStream(callsChannel(), id, isLegacy);
     }
     return stream;
   }
@@ -210,7 +217,7 @@ public final class PeerConnection implements AutoCloseable {
   /** Disconnects after the calls in flight have ended. The next call opens a new connection. */
   private synchronized void disconnect() {
     if (forwarding != null) {
-      forwarding.shutdown();
+      forwarding.retire();
       forwarding = null;
     }
     ManagedChannel channel = calls;
@@ -236,7 +243,10 @@ public final class PeerConnection implements AutoCloseable {
         isReachable = false;
         disconnect();
         if (!resolveToCaller()) {
-          Thread.sleep(isFirstFailure ? FIRST_RETRY_PAUSE : PROBE_PAUSE);
+          Thread.sleep(FIRST_RETRY_PAUSE);
+          if (!isFirstFailure && wakeUp.tryAcquire(PROBE_PAUSE.toNanos(), TimeUnit.NANOSECONDS)) {
+            var _ = wakeUp.drainPermits();
+          }
         }
       }
     } catch (InterruptedException _) {
@@ -307,6 +317,7 @@ public final class PeerConnection implements AutoCloseable {
         }
         httpPort = response.httpPort();
         profile = response.profile();
+        isLegacy = LegacyProtocol.reads(response.storeFormat());
         handshake = response;
         refusedNanos = null;
         calledFrom.set(null);

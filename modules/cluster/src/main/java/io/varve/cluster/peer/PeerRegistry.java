@@ -1,8 +1,13 @@
 package io.varve.cluster.peer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.cluster.model.Handshake;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.NodeProfile;
+import io.varve.cluster.model.Quorum;
+import io.varve.cluster.proto.ForwardRequest;
+import io.varve.cluster.proto.PeerCall;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.HashMap;
@@ -83,23 +88,47 @@ public final class PeerRegistry implements AutoCloseable {
   }
 
   /**
-   * Calls a member; the response is {@link PeerCall#NONE} if this node does not know the member
+   * Calls a member; the response is {@link PeerStream#NONE} if this node does not know the member
    * yet.
    */
   public CompletableFuture<Long> call(RaftPeerId id, PeerCall call, long term) {
     PeerConnection peer = get(id);
-    return peer == null ? CompletableFuture.completedFuture(PeerCall.NONE) : peer.call(call, term);
+    return peer == null
+        ? CompletableFuture.completedFuture(PeerStream.NONE)
+        : peer.call(call, term);
   }
 
-  /** Sends the request of a client to the member {@code id}; see {@link ForwardedCall#send}. */
-  public CompletableFuture<byte[]> forward(String id, byte[] request) {
-    return named(id).findAny().map(peer -> peer.forward(request)).orElseGet(ForwardedCall::notSent);
+  /**
+   * Passes the call of a client to the node {@code id}. Throws if that node is known to be down.
+   */
+  public ForwardedCall forward(String id, ForwardRequest.Builder request) throws ConnectException {
+    ForwardingStream stream = named(id).findAny().map(PeerConnection::forwarding).orElse(null);
+    if (stream == null) {
+      throw ForwardingStream.notSent();
+    }
+    return stream.start(request);
+  }
+
+  /** Whether the node {@code id} is known to take forwarded calls of the HTTP API. */
+  public boolean takesHttpCalls(String id) {
+    return named(id).anyMatch(peer -> peer.handshake() != null && !peer.isLegacy());
+  }
+
+  /** Opens the connections for calls, so that a failover waits for no TLS handshake. */
+  public void connectAll() {
+    for (PeerConnection peer : connected.values()) {
+      if (peer.handshake() != null && !peer.isLegacy()) {
+        var _ = peer.call(PeerCall.TERM, 0);
+        var _ = peer.forwarding();
+      }
+    }
   }
 
   /** Whether the probes get through to enough members for a majority together with this node. */
   public boolean reachesMajority() {
     Collection<PeerConnection> all = connected.values();
-    return 1 + all.stream().filter(PeerConnection::isReachable).count() > (1 + all.size()) / 2;
+    return 1 + all.stream().filter(PeerConnection::isReachable).count()
+        >= Quorum.majorityOf(1 + all.size());
   }
 
   /** Whether a member does not respond to probes. A node that is being added is not probed yet. */
@@ -108,22 +137,17 @@ public final class PeerRegistry implements AutoCloseable {
     return peer != null && !peer.isReachable();
   }
 
-  /** The members that have responded to their last probe. */
-  public List<Member> reachable() {
-    return connected.values().stream()
-        .filter(PeerConnection::isReachable)
-        .map(PeerConnection::member)
-        .toList();
-  }
-
-  /** Whether the member {@code id} has said that it was told to stop. */
-  public boolean isStopping(String id) {
-    return named(id).anyMatch(PeerConnection::isStopping);
-  }
-
   /** Records that a call has come from {@code address}, in the name of the node {@code id}. */
   public void recordCaller(String id, InetAddress address) {
     named(id).forEach(peer -> peer.recordCaller(address));
+  }
+
+  /** Takes a handshake that is newer than the last probe of its node. */
+  public void refresh(Handshake newer) {
+    PeerConnection peer = get(newer.peerId());
+    if (peer != null) {
+      peer.refresh(newer);
+    }
   }
 
   private Stream<PeerConnection> named(String id) {
@@ -141,6 +165,7 @@ public final class PeerRegistry implements AutoCloseable {
   @Override
   public synchronized void close() {
     isClosed = true;
-    update(List.of(), Member::of);
+    connected.values().forEach(PeerConnection::close);
+    connected = Map.of();
   }
 }

@@ -1,7 +1,9 @@
 package io.varve.cluster.peer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.nio.ByteBuffer;
+import io.varve.cluster.proto.CallRequest;
+import io.varve.cluster.proto.CallResponse;
+import io.varve.cluster.proto.PeerCall;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -9,15 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.Context;
-import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
-import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.apache.ratis.thirdparty.io.grpc.protobuf.ProtoUtils;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
@@ -29,32 +27,19 @@ import org.jspecify.annotations.Nullable;
  * a gRPC call for each read index would cost more than sending the request. Responses may come in
  * any order. A request names its intended recipient, because another node may now listen at the
  * same address. Thread-safe.
- *
- * <pre>
- * request:  | id, 8 bytes | call, 1 byte | term of the caller, 8 bytes | Ratis id of the node |
- * response: | id, 8 bytes | result, 8 bytes |
- * </pre>
  */
 public final class PeerStream {
-  static final MethodDescriptor<BytesValue, BytesValue> METHOD =
-      MethodDescriptor.<BytesValue, BytesValue>newBuilder()
-          .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
-          .setFullMethodName("io.varve.Peer/Calls")
-          .setRequestMarshaller(ProtoUtils.marshaller(BytesValue.getDefaultInstance()))
-          .setResponseMarshaller(ProtoUtils.marshaller(BytesValue.getDefaultInstance()))
-          .build();
+  /** The result of a node that cannot do what it is asked for. */
+  public static final long NONE = -1;
 
   /** How long a call waits for its response. */
   static final long TIMEOUT_MS = 1_000;
-
-  private static final int HEAD_BYTES = Long.BYTES + 1 + Long.BYTES;
-  private static final List<PeerCall> CALLS = List.of(PeerCall.values());
 
   private final RaftPeerId to;
   private final Map<Long, CompletableFuture<Long>> pending = new ConcurrentHashMap<>();
 
   @GuardedBy("this")
-  private final StreamObserver<BytesValue> requests;
+  private final StreamObserver<CallRequest> requests;
 
   @GuardedBy("this")
   private long nextId;
@@ -63,14 +48,17 @@ public final class PeerStream {
   private volatile @Nullable Throwable failure;
 
   /** Opens a stream, which lasts until it fails or the channel is shut down by force. */
-  PeerStream(Channel channel, RaftPeerId to) {
+  PeerStream(Channel channel, RaftPeerId to, boolean isLegacy) {
     this.to = to;
     // It may be opened for a caller whose own call ends first, and must not end with it.
     Context callers = Context.ROOT.attach();
     try {
       this.requests =
           ClientCalls.asyncBidiStreamingCall(
-              channel.newCall(METHOD, CallOptions.DEFAULT), new Responses());
+              channel.newCall(
+                  isLegacy ? PeerMethod.CALLS.legacy().get() : PeerMethod.CALLS.current(),
+                  CallOptions.DEFAULT),
+              new Responses());
     } finally {
       Context.ROOT.detach(callers);
     }
@@ -90,9 +78,13 @@ public final class PeerStream {
     synchronized (this) {
       id = nextId++;
       pending.put(id, response);
-      ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
-      head.putLong(id).put((byte) CALLS.indexOf(call)).putLong(term).flip();
-      requests.onNext(BytesValue.of(ByteString.copyFrom(head).concat(to.toByteString())));
+      requests.onNext(
+          CallRequest.newBuilder()
+              .setId(id)
+              .setRecipient(to.toString())
+              .setCall(call)
+              .setArgument(term)
+              .build());
     }
     Throwable ended = failure; // read after the put: either this or onError fails the call
     if (ended != null) {
@@ -103,13 +95,12 @@ public final class PeerStream {
         .whenComplete((_, _) -> pending.keySet().remove(id));
   }
 
-  private final class Responses implements StreamObserver<BytesValue> {
+  private final class Responses implements StreamObserver<CallResponse> {
     @Override
-    public void onNext(BytesValue response) {
-      ByteBuffer bytes = response.getValue().asReadOnlyByteBuffer();
-      CompletableFuture<Long> call = pending.get(bytes.getLong());
+    public void onNext(CallResponse response) {
+      CompletableFuture<Long> call = pending.get(response.getId());
       if (call != null) {
-        call.complete(bytes.getLong());
+        call.complete(response.getResult());
       }
     }
 
@@ -129,45 +120,38 @@ public final class PeerStream {
    * Returns the service of the node {@code self}. Each handler gets the term of the caller, and
    * must not block.
    */
-  public static ServerServiceDefinition service(
+  public static List<ServerMethodDefinition<?, ?>> service(
       RaftPeerId self, Map<PeerCall, LongFunction<CompletableFuture<Long>>> handlers) {
-    return ServerServiceDefinition.builder(METHOD.getServiceName())
-        .addMethod(
-            METHOD,
-            ServerCalls.asyncBidiStreamingCall(
-                responses -> {
-                  // With a handler, a response to a caller that has gone is dropped.
-                  ((ServerCallStreamObserver<BytesValue>) responses).setOnCancelHandler(() -> {});
-                  return new Requests(self, handlers, responses);
-                }))
-        .build();
+    return PeerMethod.CALLS.servedBy(
+        ServerCalls.asyncBidiStreamingCall(
+            responses -> {
+              // With a handler, a response to a caller that has gone is dropped.
+              ((ServerCallStreamObserver<CallResponse>) responses).setOnCancelHandler(() -> {});
+              return new Requests(self, handlers, responses);
+            }));
   }
 
   private record Requests(
       RaftPeerId self,
       Map<PeerCall, LongFunction<CompletableFuture<Long>>> handlers,
-      StreamObserver<BytesValue> responses)
-      implements StreamObserver<BytesValue> {
+      StreamObserver<CallResponse> responses)
+      implements StreamObserver<CallRequest> {
     @Override
-    public void onNext(BytesValue request) {
-      ByteBuffer head = request.getValue().asReadOnlyByteBuffer();
-      long id = head.getLong();
-      int call = Byte.toUnsignedInt(head.get());
-      var handler = call < CALLS.size() ? handlers.get(CALLS.get(call)) : null;
-      if (handler == null
-          || !request.getValue().substring(HEAD_BYTES).equals(self.toByteString())) {
-        respond(id, PeerCall.NONE);
+    public void onNext(CallRequest request) {
+      long id = request.getId();
+      var handler = handlers.get(request.getCall());
+      if (handler == null || !request.getRecipient().equals(self.toString())) {
+        respond(id, NONE);
       } else {
         var _ =
             handler
-                .apply(head.getLong())
-                .whenComplete((value, error) -> respond(id, error == null ? value : PeerCall.NONE));
+                .apply(request.getArgument())
+                .whenComplete((value, error) -> respond(id, error == null ? value : NONE));
       }
     }
 
     private synchronized void respond(long id, long result) {
-      ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES).putLong(id).putLong(result).flip();
-      responses.onNext(BytesValue.of(ByteString.copyFrom(bytes)));
+      responses.onNext(CallResponse.newBuilder().setId(id).setResult(result).build());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.varve.cluster.peer;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallExecutorSupplier;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the thread for a call on the port of the cluster. A {@link PeerStream} stays on the
  * network thread, because handing its calls to another thread would cost more than the calls
- * themselves. A {@link ForwardedCall} starts a thread of its own. All other calls run on threads
+ * themselves. {@link ForwardingService} starts threads of its own. All other calls run on threads
  * that may block.
  */
 public final class RpcExecutorSupplier implements ServerCallExecutorSupplier {
@@ -20,9 +21,8 @@ public final class RpcExecutorSupplier implements ServerCallExecutorSupplier {
 
   @Override
   public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
-    String method = call.getMethodDescriptor().getFullMethodName();
-    return method.equals(PeerStream.METHOD.getFullMethodName())
-            || method.equals(ForwardedCall.METHOD.getFullMethodName())
+    MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+    return method.equals(PeerMethod.CALLS.current()) || method.equals(PeerMethod.FORWARD.current())
         ? null
         : BLOCKING;
   }

@@ -1,20 +1,23 @@
 package io.varve.cluster.raft;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.cluster.corrections.CorrectedRaftServer;
 import io.varve.cluster.corrections.LeaderRequestCheck;
 import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.model.Handshake;
+import io.varve.cluster.model.HttpAddress;
 import io.varve.cluster.model.Member;
-import io.varve.cluster.model.MemberState;
+import io.varve.cluster.model.RaftView.Health;
 import io.varve.cluster.model.StartRefusedException;
-import io.varve.cluster.peer.Handshake;
-import io.varve.cluster.peer.PeerCall;
+import io.varve.cluster.peer.LegacyProtocol;
+import io.varve.cluster.peer.PeerServices;
+import io.varve.cluster.peer.PeerStream;
 import io.varve.cluster.peer.RpcExecutorSupplier;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -29,7 +32,6 @@ import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
@@ -50,8 +52,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.StateMachine;
-import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
-import org.apache.ratis.thirdparty.io.grpc.util.MutableHandlerRegistry;
+import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +68,8 @@ public final class LocalRaftServer implements AutoCloseable {
   private final Supplier<StateMachine> stateMachines;
   private final LeaderRequestCheck leaderCheck;
   private final MemberAddresses addresses;
-  private final MutableHandlerRegistry services = new MutableHandlerRegistry();
+  private final PeerServices services = new PeerServices();
+  private final HttpAddresses httpAddresses;
   private final RaftPeerId id;
   private final String incarnation;
   private final String process = UUID.randomUUID().toString();
@@ -76,6 +78,10 @@ public final class LocalRaftServer implements AutoCloseable {
   private final AtomicLong calls = new AtomicLong();
   private volatile CorrectedRaftServer server;
   private volatile boolean areElectionsPaused;
+  private volatile boolean hasFailed;
+
+  @GuardedBy("this")
+  private boolean isClosed;
 
   /** The moved members as the running server knows them. Ratis cannot change an address. */
   private volatile Map<RaftPeerId, String> movedAtStart = Map.of();
@@ -94,6 +100,7 @@ public final class LocalRaftServer implements AutoCloseable {
             UUID.nameUUIDFromBytes(settings.clusterName().getBytes(StandardCharsets.UTF_8)));
     this.stateMachines = stateMachines;
     this.leaderCheck = leaderCheck;
+    this.httpAddresses = new HttpAddresses(settings.directory());
     this.addresses = new MemberAddresses(settings.directory());
     this.incarnation = IncarnationFile.of(settings.directory());
     this.id = Member.peerId(settings.nodeId(), incarnation);
@@ -109,8 +116,8 @@ public final class LocalRaftServer implements AutoCloseable {
    * Adds a service on the port of the cluster. The service stays registered when the server is
    * restarted.
    */
-  public void serve(ServerServiceDefinition service) {
-    services.addService(service);
+  public void serve(List<ServerMethodDefinition<?, ?>> service) {
+    services.add(service);
   }
 
   /** Returns the handshake, in which this node describes itself to other nodes. */
@@ -122,20 +129,6 @@ public final class LocalRaftServer implements AutoCloseable {
         division() == null
             ? null
             : members().stream().map(peer -> peer.getId().toString()).toList());
-  }
-
-  /**
-   * Whether another node, which is in the cluster, does not list this node as a member of the
-   * cluster.
-   */
-  public boolean isRemovedFor(Handshake other) {
-    return other.isInCluster() && !other.members().contains(id.toString()) && members().size() > 1;
-  }
-
-  /** Whether one of these nodes leads, and has removed this node or is about to remove it. */
-  public boolean isRemovedForLeader(Collection<Handshake> others) {
-    return others.stream()
-        .anyMatch(other -> other.state() == MemberState.LEADER && isRemovedFor(other));
   }
 
   /** Starts a server, with the Raft group in its directory if there is one. */
@@ -210,14 +203,35 @@ public final class LocalRaftServer implements AutoCloseable {
     return division != null && !division.getInfo().isAlive();
   }
 
-  /** Whether the server still runs, but cannot take part in the cluster until it is restarted. */
-  public boolean needsRestart() {
-    return server.needsRestart() || hasOldAddresses();
+  /**
+   * Notes that the server still runs, but cannot take part in the cluster until it is restarted.
+   */
+  public void markFailed() {
+    hasFailed = true;
   }
 
-  /** Whether a member has moved since the server was started. */
-  public boolean hasOldAddresses() {
-    return !movedAtStart.equals(addresses.moved());
+  Health health() {
+    RaftServer.Division division = division();
+    if (division != null && division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSING) {
+      return Health.CLOSING;
+    }
+    if (hasFailed || isStopped() || server.needsRestart()) {
+      return Health.FAILED;
+    }
+    return movedAtStart.equals(addresses.moved()) ? Health.RUNNING : Health.OUTDATED;
+  }
+
+  public HttpAddresses httpAddresses() {
+    return httpAddresses;
+  }
+
+  /** Stores the HTTP address of a joining node, and returns the node as the Raft log records it. */
+  public RaftPeer peerOf(Member node, String memberId, int storeFormat) {
+    httpAddresses.store(Map.of(memberId, node.httpAddress()));
+    RaftPeer peer = node.toPeer(memberId);
+    return LegacyProtocol.reads(storeFormat)
+        ? LegacyProtocol.withHttpAddress(peer, node.httpAddress())
+        : peer;
   }
 
   public MemberAddresses addresses() {
@@ -226,27 +240,9 @@ public final class LocalRaftServer implements AutoCloseable {
 
   /** Returns a member of the Raft log, which may be this node, at its current address. */
   public Member locate(RaftPeer member) {
-    return member.getId().equals(id)
-        ? Member.of(member).at(settings.self().address())
-        : addresses.locate(member);
-  }
-
-  /**
-   * Whether this node may start an election. In a cluster that is still forming, only Ratis does.
-   */
-  public boolean mayCampaign() {
-    return !areElectionsPaused
-        && isMember()
-        && members().stream().allMatch(member -> member.getPriority() == 0);
-  }
-
-  /**
-   * Whether Ratis is still shutting down on this node. The directory of the Raft log is locked
-   * until the shutdown is complete.
-   */
-  public boolean isStopping() {
-    RaftServer.Division division = division();
-    return division != null && division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSING;
+    return httpAddresses
+        .memberOf(member)
+        .at(member.getId().equals(id) ? settings.self().address() : addresses.locate(member));
   }
 
   /**
@@ -255,9 +251,13 @@ public final class LocalRaftServer implements AutoCloseable {
    *
    * @param whileStopped runs when the old server has ended, before the new server starts
    */
-  public void restart(Runnable whileStopped) {
-    close();
+  public synchronized void restart(Runnable whileStopped) {
+    if (isClosed) {
+      return;
+    }
+    stop();
     whileStopped.run();
+    hasFailed = false;
     server = start();
     if (areElectionsPaused) {
       pauseElections();
@@ -310,47 +310,21 @@ public final class LocalRaftServer implements AutoCloseable {
     return members().stream().anyMatch(member -> member.getId().equals(id()));
   }
 
-  /** Whether a member has told this leader that it has committed the last change of members. */
-  public boolean knowsMembers(RaftPeerId member) {
-    RaftServer.Division division = division();
-    return division != null
-        && division.getCommitInfos().stream()
-            .filter(each -> each.getServer().getId().equals(member.toByteString()))
-            .anyMatch(each -> each.getCommitIndex() >= division.getRaftConf().getLogEntryIndex());
-  }
-
-  /** The current term; {@link PeerCall#NONE} if this node has no cluster. */
+  /** The current term; {@link PeerStream#NONE} if this node has no cluster. */
   public long term() {
     RaftServer.Division division = division();
-    return division == null ? PeerCall.NONE : division.getInfo().getCurrentTerm();
-  }
-
-  /** The last index that each follower is known to have; empty unless this node leads. */
-  public Map<RaftPeerId, Long> matchIndexes() {
-    RaftServer.Division division = division();
-    if (division == null) {
-      return Map.of();
-    }
-    // Both are in the order of the followers.
-    long[] indexes = division.getInfo().getFollowerMatchIndices();
-    List<ServerRpcProto> followers =
-        division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
-    Map<RaftPeerId, Long> byId = new HashMap<>();
-    for (int i = 0; indexes != null && i < Math.min(indexes.length, followers.size()); i++) {
-      byId.put(RaftPeerId.valueOf(followers.get(i).getId().getId()), indexes[i]);
-    }
-    return byId;
+    return division == null ? PeerStream.NONE : division.getInfo().getCurrentTerm();
   }
 
   /**
    * Starts an election at once if this node follows the leader of {@code term}. Returns that term,
-   * or {@link PeerCall#NONE} if this node does not follow that leader.
+   * or {@link PeerStream#NONE} if this node does not follow that leader.
    */
   public long campaign(long term) {
     RaftServer.Division division = division();
     RaftPeerId leader = division == null ? null : division.getInfo().getLeaderId();
     if (division == null || leader == null) {
-      return PeerCall.NONE;
+      return PeerStream.NONE;
     }
     // The message of a transfer. It names the term, and a log that its followers are not behind.
     var request =
@@ -362,7 +336,7 @@ public final class LocalRaftServer implements AutoCloseable {
         call("start an election", () -> server.protocol().startLeaderElection(request))
             .getServerReply()
             .getSuccess();
-    return isStarted ? term : PeerCall.NONE;
+    return isStarted ? term : PeerStream.NONE;
   }
 
   private RaftRpcRequestProto.Builder header(RaftPeerId from, RaftPeerId to) {
@@ -416,14 +390,6 @@ public final class LocalRaftServer implements AutoCloseable {
             });
   }
 
-  /** Whether this node runs in a cluster without members. */
-  public boolean hasEmptyConfiguration() {
-    RaftServer.Division division = division();
-    return division != null
-        && division.getInfo().getCurrentRole() != null // it is null while it starts
-        && division.getRaftConf().getCurrentPeers().isEmpty();
-  }
-
   /**
    * Sends a request to this node as the leader. Writes keep their order if one thread submits them.
    */
@@ -450,11 +416,11 @@ public final class LocalRaftServer implements AutoCloseable {
 
   /**
    * Bootstraps a cluster with this node alone. This node takes leadership back from any other
-   * member until {@link #resetPriorities} is called, because only this node can complete the
-   * formation of the cluster.
+   * member until {@link #resetPriorities} is called.
    */
-  public void bootstrap() {
-    RaftPeer self = settings.self().joiningWith(settings.self().httpPort()).toPeer(incarnation);
+  public void bootstrap(int storeFormat) {
+    RaftPeer self =
+        peerOf(settings.self().joiningWith(settings.self().httpPort()), id.toString(), storeFormat);
     addRaftGroup(RaftGroup.valueOf(groupId, RaftPeer.newBuilder(self).setPriority(1).build()));
   }
 
@@ -479,7 +445,8 @@ public final class LocalRaftServer implements AutoCloseable {
   }
 
   /** Waits to be made a member of the cluster. */
-  public void prepareToJoin() {
+  public void prepareToJoin(Map<String, HttpAddress> members) {
+    httpAddresses.store(members);
     if (division() == null) {
       addRaftGroup(RaftGroup.valueOf(groupId));
     }
@@ -526,18 +493,12 @@ public final class LocalRaftServer implements AutoCloseable {
   }
 
   /**
-   * Transfers leadership to another member, or to any member if {@code to} is null; this node must
-   * lead.
+   * Transfers leadership to a member id, or steps down if {@code to} is null; this node must lead.
    */
   public void transferLeadership(@Nullable String to) {
-    RaftPeerId next =
-        members().stream()
-            .map(RaftPeer::getId)
-            .filter(peer -> Member.idOf(peer).equals(to))
-            .findFirst()
-            .orElse(null);
+    RaftPeerId next = to == null ? null : RaftPeerId.valueOf(to);
     reconfigure(
-        to == null ? "transfer leadership" : "transfer leadership to node " + to,
+        to == null ? "transfer leadership" : "transfer leadership to node " + Member.idOf(to),
         () ->
             server
                 .ratis()
@@ -583,7 +544,12 @@ public final class LocalRaftServer implements AutoCloseable {
    * STORAGE_IO}.
    */
   @Override
-  public void close() {
+  public synchronized void close() {
+    isClosed = true;
+    stop();
+  }
+
+  private void stop() {
     call(
         "stop the Raft server",
         () -> {

@@ -3,6 +3,7 @@ package io.varve.cluster.raft;
 import io.varve.cluster.model.Member;
 import io.varve.model.StoreErrors;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,10 +50,10 @@ public final class MemberAddresses {
     this.moved = Map.copyOf(current);
   }
 
-  /** Returns a member of the Raft log at its current address. */
-  public Member locate(RaftPeer recorded) {
-    String address = current.computeIfAbsent(recorded.getId(), _ -> recorded.getAddress());
-    return Member.of(recorded).at(Member.parseAddress(address));
+  /** Returns the current address of a member of the Raft log. */
+  InetSocketAddress locate(RaftPeer recorded) {
+    return Member.parseAddress(
+        current.computeIfAbsent(recorded.getId(), _ -> recorded.getAddress()));
   }
 
   /**

@@ -21,26 +21,18 @@ public final class RaftOptions {
   public static final SizeInBytes ENTRY_BYTES = TornWriteRepair.MAX_ENTRY_BYTES;
 
   /** The native buffer through which a node writes its log. */
-  public static final long BUFFER_BYTES = 40 << 20;
+  public static final long BUFFER_BYTES = 33 << 20;
 
   private static final SizeInBytes MESSAGE_BYTES = SizeInBytes.valueOf("48MB");
 
-  /**
-   * The number of entries after which the Raft log is trimmed, up to the position that the store
-   * has flushed.
-   */
-  private static final long TRIM_AFTER_ENTRIES = 1_000;
-
-  /** The size of a segment of the Raft log on the node with the most memory. */
+  /** The size of a segment of the Raft log that no member exceeds, also with version 0.4.0. */
   public static final int MAX_SEGMENT_BYTES = 32 << 20;
 
   /**
    * The size of a segment of the Raft log. The size is limited because Ratis keeps all entries of
    * the open segment in the heap, and reads each other segment as a whole.
    */
-  private static final int SEGMENT_BYTES = HeapShare.of(64, MAX_SEGMENT_BYTES);
-
-  private static final int SEGMENT_CACHE_BYTES = HeapShare.of(16, 200 << 20);
+  private static final int SEGMENT_BYTES = HeapShare.of(128, 4 << 20);
 
   private RaftOptions() {}
 
@@ -54,6 +46,8 @@ public final class RaftOptions {
     RaftServerConfigKeys.setStorageDir(options, List.of(settings.directory().toFile()));
     setTimes(options, settings.electionTimeout());
     setLog(options);
+    // A proposal is never repeated, so no reply needs to be kept.
+    RaftServerConfigKeys.RetryCache.setExpiryTime(options, TimeDuration.ZERO);
     return options;
   }
 
@@ -82,16 +76,15 @@ public final class RaftOptions {
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(options, SizeInBytes.valueOf("1MB"));
     RaftServerConfigKeys.Log.setWriteBufferSize(options, SizeInBytes.valueOf(BUFFER_BYTES));
     RaftServerConfigKeys.Log.setSegmentSizeMax(options, SizeInBytes.valueOf(SEGMENT_BYTES));
-    RaftServerConfigKeys.Log.setSegmentCacheSizeMax(
-        options, SizeInBytes.valueOf(SEGMENT_CACHE_BYTES));
+    RaftServerConfigKeys.Log.setSegmentCacheSizeMax(options, SizeInBytes.valueOf(SEGMENT_BYTES));
     // Otherwise each entry is followed by another one, with a sync of its own.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(options, false);
     RaftServerConfigKeys.Log.setCorruptionPolicy(
         options, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
-    RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(options, true);
+
     RaftServerConfigKeys.Log.setPurgeGap(options, 1); // an erasure cannot wait for more entries
-    RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(options, true);
-    RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(options, TRIM_AFTER_ENTRIES);
+    // Until the next flush, Ratis would try to trim after each entry. RaftLogTrimmer trims instead.
+    RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(options, false);
     RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(options, false);
   }
 

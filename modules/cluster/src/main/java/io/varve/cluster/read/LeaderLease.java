@@ -1,6 +1,6 @@
 package io.varve.cluster.read;
 
-import io.varve.cluster.peer.PeerCall;
+import io.varve.cluster.peer.PeerStream;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +38,7 @@ final class LeaderLease {
    * Creates the lease of a node.
    *
    * @param majority asks the nodes; completes with the term that a majority is still in, or with
-   *     {@link PeerCall#NONE}
+   *     {@link PeerStream#NONE}
    * @param isEnabled false to ask the majority on every read, which relies on no clock
    * @param wallClock the time of day as the system has it. Unlike {@code nanoTime}, this clock
    *     advances while a machine is suspended

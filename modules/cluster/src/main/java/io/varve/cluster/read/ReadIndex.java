@@ -1,19 +1,18 @@
 package io.varve.cluster.read;
 
-import static io.varve.cluster.peer.PeerCall.NONE;
+import static io.varve.cluster.peer.PeerStream.NONE;
 
-import io.varve.cluster.peer.PeerCall;
+import io.varve.cluster.model.Quorum;
 import io.varve.cluster.peer.PeerRegistry;
+import io.varve.cluster.peer.PeerStream;
+import io.varve.cluster.proto.PeerCall;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.raft.QuorumCounter;
+import io.varve.cluster.raft.RaftSampler;
 import java.time.InstantSource;
-import java.util.Collection;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
 /**
@@ -48,7 +47,7 @@ public final class ReadIndex {
 
   /**
    * Completes with an index that covers every entry that any node had applied before this call.
-   * Fails or completes with {@link PeerCall#NONE} if no leader confirms an index.
+   * Fails or completes with {@link PeerStream#NONE} if no leader confirms an index.
    */
   public CompletableFuture<Long> next() {
     RaftServer.Division division = node.division();
@@ -102,12 +101,11 @@ public final class ReadIndex {
     if (division == null || !division.getInfo().isLeader()) {
       return UNKNOWN;
     }
-    RaftConfiguration members = division.getRaftConf();
-    QuorumCounter quorum =
-        new QuorumCounter(ids(members.getCurrentPeers()), ids(members.getPreviousPeers()));
-    for (RaftPeerId voter : quorum.voters()) {
+    Quorum members = RaftSampler.quorumOf(division.getRaftConf());
+    QuorumCounter quorum = new QuorumCounter(members);
+    for (String voter : members.voters()) {
       var _ =
-          isInTerm(voter, term)
+          isInTerm(RaftPeerId.valueOf(voter), term)
               .whenComplete((agrees, error) -> quorum.count(voter, error == null && agrees));
     }
     return quorum.result().thenApply(agrees -> agrees ? term : NONE);
@@ -118,9 +116,5 @@ public final class ReadIndex {
       return CompletableFuture.completedFuture(true);
     }
     return peers.call(voter, PeerCall.TERM, term).thenApply(its -> its == term);
-  }
-
-  private static List<RaftPeerId> ids(Collection<RaftPeer> members) {
-    return members.stream().map(RaftPeer::getId).toList();
   }
 }

@@ -29,6 +29,9 @@ public final class AppliedIndexTracker {
   @GuardedBy("applying")
   private AppliedIndex next = AppliedIndex.START;
 
+  @GuardedBy("applying")
+  private boolean isSuspended;
+
   /** The last position that is known to be flushed, and was persisted. */
   private volatile AppliedIndex persisted = AppliedIndex.START;
 
@@ -106,6 +109,19 @@ public final class AppliedIndexTracker {
     resetTo(quarantine.isClosed() ? quarantine.position() : AppliedIndex.of(replica()));
   }
 
+  /**
+   * Persists nothing until the next rewind, so that a copy does not get the position of the store
+   * that it replaces.
+   */
+  void suspend() {
+    applying.lock();
+    try {
+      isSuspended = true;
+    } finally {
+      applying.unlock();
+    }
+  }
+
   /** Moves to the position of a copy that has just replaced the store. */
   void rewindToCopy() {
     termStarts.load(replica().position());
@@ -125,6 +141,7 @@ public final class AppliedIndexTracker {
   private void resetTo(AppliedIndex position) {
     applying.lock();
     try {
+      isSuspended = false;
       quarantine.persistPosition(position);
       persisted = position;
       moveTo(position);
@@ -175,23 +192,12 @@ public final class AppliedIndexTracker {
   }
 
   /**
-   * Persists a position at or above {@code index}, with a flush if necessary. Returns false if that
-   * entry is not applied.
-   */
-  public boolean persistUpTo(long index) {
-    if (persistFlushed().entry().getIndex() < index) {
-      var _ = flushAndPersist();
-    }
-    return persisted.entry().getIndex() >= index;
-  }
-
-  /**
    * Persists a position. Throws {@code STORE_UNAVAILABLE} unless everything up to it is flushed.
    */
   private void persist(AppliedIndex position) {
     applying.lock();
     try {
-      if (position.entry().compareTo(persisted.entry()) > 0) {
+      if (!isSuspended && position.entry().compareTo(persisted.entry()) > 0) {
         if (position.revision() > replica().flushed().value()) {
           throw StoreErrors.unavailable(
               "The store lacks entries that it has applied, because its log has failed. Try again"

@@ -42,6 +42,7 @@ public final class FollowerStoreInstaller {
   void replace(Runnable putInPosition) {
     replacing.lock();
     try {
+      store.position().suspend();
       long failedOpenings = store.quarantine().failedOpenings();
       store
           .sessions()

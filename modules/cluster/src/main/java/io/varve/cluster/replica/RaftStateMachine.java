@@ -5,7 +5,6 @@ import io.varve.cluster.model.StartRefusedException;
 import io.varve.cluster.raft.RaftEntry;
 import io.varve.cluster.read.LeaseExpiryWait;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
@@ -17,10 +16,11 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -38,13 +38,7 @@ public final class RaftStateMachine extends BaseStateMachine {
 
   private final ReplicatedStore store;
 
-  private final OnLeading onLeading;
-
-  /**
-   * Called when the local Raft log cannot be written. The callback is needed because Ratis itself
-   * continues regardless.
-   */
-  private final Runnable onLogFailure;
+  private final Listener listener;
 
   /**
    * Whether this node bootstraps the cluster, in which case its store becomes the store of the
@@ -52,12 +46,19 @@ public final class RaftStateMachine extends BaseStateMachine {
    */
   private final BooleanSupplier isFirst;
 
-  /**
-   * Called once all entries before a term that this node leads are applied. The term may already be
-   * over.
-   */
-  public interface OnLeading {
-    void lead(long term, BooleanSupplier isElected);
+  /** Learns of changes in Raft. No method may block. */
+  public interface Listener {
+    /**
+     * Called once all entries before a term that this node leads are applied. The term may already
+     * be over.
+     */
+    default void onElected(long term, BooleanSupplier isElected) {}
+
+    /** Called when the local Raft log cannot be written. Ratis itself continues regardless. */
+    default void onLogFailure() {}
+
+    /** Called when the leader or the members may have changed. */
+    default void onChange() {}
   }
 
   private final LeaseExpiryWait leases =
@@ -72,11 +73,9 @@ public final class RaftStateMachine extends BaseStateMachine {
   private long startedTerm;
 
   /** Creates a state machine that continues from the flushed position of {@code store}. */
-  public RaftStateMachine(
-      ReplicatedStore store, OnLeading onLeading, Runnable onLogFailure, BooleanSupplier isFirst) {
+  public RaftStateMachine(ReplicatedStore store, Listener listener, BooleanSupplier isFirst) {
     this.store = store;
-    this.onLeading = onLeading;
-    this.onLogFailure = onLogFailure;
+    this.listener = listener;
     this.isFirst = isFirst;
     setLastAppliedTermIndex(store.position().flushed().entry());
   }
@@ -154,23 +153,6 @@ public final class RaftStateMachine extends BaseStateMachine {
     isPaused = false;
   }
 
-  /**
-   * Returns the index up to which Ratis may drop entries. No entries may be dropped while a copy of
-   * the store that needs them is being sent or awaited.
-   */
-  @Override
-  public long takeSnapshot() {
-    if (store.needsRaftLog()) {
-      return RaftLog.INVALID_LOG_INDEX;
-    }
-    try {
-      return store.position().persistFlushed().entry().getIndex();
-    } catch (StoreException e) {
-      log.debug("The store is not open at the moment", e);
-      return store.position().flushed().entry().getIndex();
-    }
-  }
-
   @Override
   public TransactionContext startTransaction(RaftClientRequest request) {
     return TransactionContext.newBuilder()
@@ -213,12 +195,13 @@ public final class RaftStateMachine extends BaseStateMachine {
   public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
     leases.await(term, index);
     startedTerm = term;
+    listener.onChange();
   }
 
   @Override
   public void notifyLeaderReady() {
     long term = startedTerm;
-    onLeading.lead(term, () -> isElectedIn(term));
+    listener.onElected(term, () -> isElectedIn(term));
   }
 
   /**
@@ -252,12 +235,18 @@ public final class RaftStateMachine extends BaseStateMachine {
         "Cannot write the Raft log ({}). This node stops serving and restarts its Raft server."
             + " Check the disk of varve.cluster.dir for free space and errors",
         cause.getMessage());
-    onLogFailure.run();
+    listener.onLogFailure();
   }
 
   @Override
   public void notifyNotLeader(Collection<TransactionContext> pending) {
     store.stepDown();
+    listener.onChange();
+  }
+
+  @Override
+  public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+    listener.onChange();
   }
 
   private static RaftEntry decode(LogEntryProto entry) {

@@ -51,8 +51,6 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
 
   private static final long RETRY_MS = 100;
 
-  private static final Duration SAFE_POINT_INTERVAL = Duration.ofSeconds(10);
-
   private final FollowerStoreInstaller replacer;
   private final SnapshotTransfer snapshots;
   private final ExecutorService proposing = thread("varve-propose");
@@ -80,9 +78,6 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
 
   /** The store while it leads. */
   private volatile @Nullable Replica leadingReplica;
-
-  /** Used by one thread. */
-  private long safePointRaisedNanos = System.nanoTime();
 
   /**
    * The number of step-downs that were requested and are not complete. Each step-down may reopen
@@ -249,6 +244,11 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** Whether the store takes writes. */
   public boolean isLeading() {
     return stepDowns.get() == 0 && sessions().state() == StoreState.OPEN;
+  }
+
+  /** False if the store must not serve even reads that accept an older state. */
+  public boolean isTrusted() {
+    return !quarantine.isActive() && !divergence.isFound();
   }
 
   /** The oldest proposal whose callers still wait; null if there is none or the store follows. */
@@ -472,14 +472,10 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     }
   }
 
-  /**
-   * Raises the safe point of the cluster up to {@code atMost} at intervals, while this store leads.
-   */
+  /** Raises the safe point of the cluster up to {@code atMost}, if this store leads. */
   public void raiseSafePoint(long atMost) {
-    long now = System.nanoTime();
     Replica replica = leadingReplica;
-    if (replica != null && now - safePointRaisedNanos > SAFE_POINT_INTERVAL.toNanos()) {
-      safePointRaisedNanos = now;
+    if (replica != null) {
       replica.raiseSafePoint(atMost);
     }
   }

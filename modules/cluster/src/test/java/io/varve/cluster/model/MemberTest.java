@@ -1,7 +1,9 @@
 package io.varve.cluster.model;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.cluster.peer.LegacyProtocol;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.apache.ratis.protocol.RaftPeer;
@@ -20,10 +22,13 @@ final class MemberTest {
     return new Member("n2", ADDRESS, http, true);
   }
 
-  /** Returns the member as another node reads it from the Raft log. */
+  /** Returns a member as a cluster with a node of version 0.4.0 records it. */
   private static Member recorded(Member member) {
-    RaftPeer peer = member.toPeer("disk");
-    return Member.of(ProtoUtils.toRaftPeer(RaftPeer.newBuilder(peer).build().getRaftPeerProto()));
+    RaftPeer peer =
+        ProtoUtils.toRaftPeer(
+            LegacyProtocol.withHttpAddress(member.toPeer("n2~disk"), member.httpAddress())
+                .getRaftPeerProto());
+    return Member.of(peer, requireNonNull(LegacyProtocol.httpAddressIn(peer)));
   }
 
   @Test

@@ -1,16 +1,18 @@
 package io.varve.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
+import io.varve.cluster.model.Handshake;
+import io.varve.cluster.model.HttpAddress;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
 import io.varve.cluster.model.NodeProfile;
 import io.varve.cluster.model.ShutdownPhase;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class HandshakeTest {
-  private static final int PROFILE_BYTES = Integer.BYTES + Short.BYTES;
+
   private static final Member ASKED =
       new Member("n2", InetSocketAddress.createUnresolved("10.0.0.2", 9600), "10.0.0.2:8080");
 
@@ -38,7 +40,8 @@ final class HandshakeTest {
         ShutdownPhase.RUNNING,
         8081,
         Map.of(),
-        NodeProfile.NONE);
+        NodeProfile.NONE,
+        Map.of());
   }
 
   private static final Handshake HERE = handshake(1, "varve", "n1", false);
@@ -63,56 +66,63 @@ final class HandshakeTest {
   }
 
   @Test
-  void handshake_comesAsItWasSent_withTheDifferenceOfTheClocks() throws IOException {
+  void handshake_comesAsItWasSent_withTheDifferenceOfTheClocks() {
     Handshake sent = handshake(1, "varve", "n2", true);
-    assertThat(Handshake.decode(sent.encode(1_000), 900, 1_100)).isEqualTo(sent);
-    assertThat(Handshake.decode(sent.encode(1_000), 1_200, 1_300).aheadMs()).isEqualTo(-200);
-    assertThat(Handshake.decode(sent.encode(1_000), 700, 800).aheadMs()).isEqualTo(200);
-    assertThat(Handshake.decode(sent.encode(20_000), 700, 800).isClockSkewed()).isTrue();
+    assertThat(HandshakeCodec.decode(HandshakeCodec.encode(sent, 1_000), 900, 1_100))
+        .isEqualTo(sent);
+    assertThat(HandshakeCodec.decode(HandshakeCodec.encode(sent, 1_000), 1_200, 1_300).aheadMs())
+        .isEqualTo(-200);
+    assertThat(HandshakeCodec.decode(HandshakeCodec.encode(sent, 1_000), 700, 800).aheadMs())
+        .isEqualTo(200);
+    assertThat(HandshakeCodec.decode(HandshakeCodec.encode(sent, 20_000), 700, 800).isClockSkewed())
+        .isTrue();
   }
 
   @Test
-  void links_comeAsTheyWereSent() throws IOException {
+  void links_comeAsTheyWereSent() {
     Handshake sent =
         HERE.withLinks(
             8082,
             Map.of("n2", "first", "n3", "second"),
-            new NodeProfile(Map.of("setting", "digest"), Set.of("a", "b")));
-    assertThat(Handshake.decode(sent.encode(1_000), 900, 1_100)).isEqualTo(sent);
+            new NodeProfile(Map.of("setting", "digest"), Set.of("a", "b")),
+            Map.of("n2~a1", new HttpAddress("proxy:80", true)));
+    assertThat(HandshakeCodec.decode(HandshakeCodec.encode(sent, 1_000), 900, 1_100))
+        .isEqualTo(sent);
+  }
+
+  /**
+   * Returns a handshake that has traveled in the encoding of version 0.4.0, without its last bytes.
+   */
+  private static Handshake legacy(Handshake sent, int missingBytes) throws IOException {
+    var method = LegacyProtocol.handshake();
+    ByteString bytes =
+        BytesValue.parseFrom(method.streamResponse(HandshakeCodec.encode(sent, 1_000))).getValue();
+    return HandshakeCodec.decode(
+        method.parseResponse(
+            BytesValue.of(bytes.substring(0, bytes.size() - missingBytes))
+                .toByteString()
+                .newInput()),
+        900,
+        1_100);
   }
 
   @Test
   void handshake_ofVersion040_hasNoProfile() throws IOException {
-    byte[] bytes = HERE.encode(1_000);
+    Map<String, String> links = Map.of("n2", "broken");
 
-    assertThat(Handshake.decode(Arrays.copyOf(bytes, bytes.length - PROFILE_BYTES), 900, 1_100))
-        .isEqualTo(HERE);
+    assertThat(
+            legacy(HERE.withLinks(1, links, new NodeProfile(Map.of(), Set.of("a")), Map.of()), 0))
+        .isEqualTo(HERE.withLinks(1, links, NodeProfile.NONE, Map.of()));
   }
 
-  /** Version 0.3.0 writes the fields up to the shutdown phase, and reads no further. */
   @Test
   void handshake_ofAVersionThatReportsNoLinks_hasNoHttpPort() throws IOException {
-    byte[] bytes = HERE.encode(1_000);
-    byte[] older = Arrays.copyOf(bytes, bytes.length - 2 * Integer.BYTES - PROFILE_BYTES);
-    assertThat(older).asString(StandardCharsets.ISO_8859_1).endsWith("RUNNING");
-    assertThat(Handshake.decode(older, 900, 1_100))
-        .isEqualTo(HERE.withLinks(0, Map.of(), NodeProfile.NONE));
+    assertThat(legacy(HERE, 2 * Integer.BYTES))
+        .isEqualTo(HERE.withLinks(0, Map.of(), NodeProfile.NONE, Map.of()));
   }
 
   @Test
-  void handshake_ofAVersionThatReportsNoState_isRefusedWithTheRemedy() {
-    byte[] bytes = HERE.encode(1_000);
-    int added =
-        Short.BYTES
-            + "FOLLOWER".length()
-            + Long.BYTES
-            + Integer.BYTES
-            + Short.BYTES
-            + "RUNNING".length()
-            + 2 * Integer.BYTES
-            + PROFILE_BYTES;
-    assertThatIOException()
-        .isThrownBy(() -> Handshake.decode(Arrays.copyOf(bytes, bytes.length - added), 900, 1_100))
-        .withMessageContaining("0.3.0 or newer");
+  void handshake_ofAnOlderVersion_isRefusedWithTheRemedy() {
+    assertThatThrownBy(() -> legacy(HERE, 30)).hasMessageContaining("0.3.0 or newer");
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.cluster.peer;
 
+import io.varve.cluster.proto.PeerCall;
 import java.net.InetAddress;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
@@ -18,6 +19,10 @@ public final class PeerTestAccess {
 
   /** Asks a follower to start an election. A call that is lost or refused is ignored. */
   public static void campaign(Channel channel, RaftPeerId id, long term) {
-    var _ = new PeerStream(channel, id).send(PeerCall.CAMPAIGN, term).exceptionally(_ -> 0L).join();
+    var _ =
+        new PeerStream(channel, id, false)
+            .send(PeerCall.CAMPAIGN, term)
+            .exceptionally(_ -> 0L)
+            .join();
   }
 }

@@ -2,15 +2,15 @@ package io.varve.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.cluster.model.Quorum;
 import java.util.List;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests for {@link QuorumCounter}; each letter is a member. */
 final class QuorumCounterTest {
-  private static List<RaftPeerId> ids(String letters) {
-    return letters.chars().mapToObj(c -> RaftPeerId.valueOf(Character.toString(c))).toList();
+  private static List<String> ids(String letters) {
+    return letters.chars().mapToObj(Character::toString).toList();
   }
 
   @ParameterizedTest
@@ -28,7 +28,7 @@ final class QuorumCounterTest {
     "ade,   abc, abd, ce,  true",
   })
   void result(String current, String previous, String yes, String no, Boolean expected) {
-    QuorumCounter quorum = new QuorumCounter(ids(current), ids(previous));
+    QuorumCounter quorum = new QuorumCounter(new Quorum(ids(current), ids(previous)));
     ids(no).forEach(voter -> quorum.count(voter, false));
     ids(yes).forEach(voter -> quorum.count(voter, true));
     assertThat(quorum.result().getNow(null)).isEqualTo(expected);

@@ -2,7 +2,7 @@ package io.varve.cluster.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.cluster.peer.PeerCall;
+import io.varve.cluster.peer.PeerStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ final class LeaderLeaseTest {
     passMs(60_000);
     CompletableFuture<Boolean> afterCut = lease.confirm(TERM);
     assertThat(afterCut).isNotDone();
-    requests.getLast().complete(PeerCall.NONE);
+    requests.getLast().complete(PeerStream.NONE);
     assertThat(afterCut).isCompletedWithValue(false);
     assertThat(lease.confirm(TERM)).as("a refusal is not reused").isNotDone();
   }

@@ -100,7 +100,7 @@ final class ReplicatedStoreTest {
 
   @Test
   void snapshot_thatArrivesBeforeTheLastOneIsInstalled_isRefused() throws IOException {
-    var machine = new RaftStateMachine(store, (_, _) -> {}, () -> {}, () -> false);
+    var machine = new RaftStateMachine(store, new RaftStateMachine.Listener() {}, () -> false);
     receiveFourBytes("first", 4);
     machine.pause();
     store.snapshots().install();

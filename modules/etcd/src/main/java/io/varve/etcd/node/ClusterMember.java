@@ -1,19 +1,27 @@
 package io.varve.etcd.node;
 
+import com.google.protobuf.ByteString;
 import io.varve.cluster.ClusterNode;
 import io.varve.cluster.model.ClusterStatus;
 import io.varve.cluster.model.Member;
+import io.varve.cluster.peer.ForwardedCall;
+import io.varve.cluster.proto.ForwardRequest;
+import io.varve.cluster.proto.ForwardResponse;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /** A node of a cluster. Its ids are derived from the names of the cluster and of the node. */
 public final class ClusterMember implements Node {
   private static final int ELECTION_TIMEOUTS_WITHOUT_LEADER = 3;
+
+  /** The timeout of a forwarded call, which is longer than a commit may take. */
+  private static final long TIMEOUT_SECONDS = 60;
 
   private final ClusterNode node;
   private final String clusterName;
@@ -91,16 +99,38 @@ public final class ClusterMember implements Node {
   public CompletableFuture<byte[]> send(long id, byte[] request) {
     for (Peer peer : peers) {
       if (peer.id() == id) {
-        return node.forward(peer.name(), request);
+        return forward(peer.name(), request);
       }
     }
     return CompletableFuture.failedFuture(
         new ConnectException("This node does not know that member of the cluster."));
   }
 
+  private CompletableFuture<byte[]> forward(String nodeId, byte[] request) {
+    try {
+      ForwardedCall call =
+          node.forward(nodeId, ForwardRequest.newBuilder().setEtcd(ByteString.copyFrom(request)));
+      CompletableFuture<byte[]> response =
+          call.part()
+              .thenApply(part -> part.getBody().toByteArray())
+              .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      var _ = response.whenComplete((_, _) -> call.close());
+      return response;
+    } catch (ConnectException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
   @Override
   public void serve(UnaryOperator<byte[]> handler) {
-    node.serveForwarded(handler);
+    node.forwarding()
+        .serve(
+            ForwardRequest.KindCase.ETCD,
+            (request, response) ->
+                response.send(
+                    ForwardResponse.newBuilder()
+                        .setBody(
+                            ByteString.copyFrom(handler.apply(request.getEtcd().toByteArray())))));
   }
 
   @Override

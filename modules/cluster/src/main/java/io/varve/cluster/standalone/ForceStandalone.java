@@ -1,0 +1,206 @@
+package io.varve.cluster.standalone;
+
+import io.varve.cluster.corrections.TornWriteRepair;
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.raft.BootstrapFiles;
+import io.varve.cluster.raft.DurableFiles;
+import io.varve.cluster.raft.RaftEntry;
+import io.varve.cluster.raft.RaftSegment;
+import io.varve.cluster.replica.AppliedIndex;
+import io.varve.cluster.replica.DivergenceMarker;
+import io.varve.cluster.replica.Quarantine;
+import io.varve.cluster.replica.ReplicatedStore;
+import io.varve.log.LogReplication;
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.Replica;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes a store out of its cluster before it is opened as a standalone store, if {@link StartCheck}
+ * has allowed that. Used once, by one thread.
+ */
+public final class ForceStandalone {
+  /*
+   * A follower applies an entry only once it knows that most members have it. So the end of its log
+   * may have entries that were acknowledged, and that its store lacks. These entries are applied
+   * first, together with the entries whose outcome is unknown to the clients.
+   *
+   * The store then forgets its position in the Raft log, so it cannot rejoin with commits that the
+   * others lack. The log is deleted only after that, so after a crash in between, all steps are
+   * repeated.
+   */
+  private static final Logger log = LoggerFactory.getLogger(ForceStandalone.class);
+
+  /** Ratis stores its files in {@code RAFT_GROUP_ID/current}. */
+  private static final int DEPTH = 3;
+
+  private final Path directory;
+  private final List<LogSegmentPath> segments;
+
+  private RaftConfigurationProto members = RaftConfigurationProto.getDefaultInstance();
+  private TermIndex last = AppliedIndex.START.entry();
+
+  /**
+   * Reads the Raft log of a node.
+   *
+   * @param directory the directory of the log, see {@link ClusterSettings#directory}
+   * @throws io.varve.model.StoreException {@code STORAGE_IO} if the log cannot be read
+   */
+  public ForceStandalone(Path directory) {
+    this.directory = directory;
+    try {
+      this.segments =
+          files(RaftSegment::match)
+              .sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
+              .toList();
+      for (Path known : files(file -> file.endsWith("raft-meta.conf") ? file : null).toList()) {
+        try (InputStream entry = Files.newInputStream(known)) {
+          members = LogEntryProto.parseFrom(entry).getConfigurationEntry();
+        }
+      }
+      for (LogSegmentPath segment : segments) {
+        TornWriteRepair.repair(segment, TornWriteRepair.UNKNOWN);
+      }
+      forEachEntry(this::track);
+    } catch (IOException e) {
+      throw cannotRead(e);
+    }
+  }
+
+  /**
+   * Whether this store depends on other nodes, because they may have newer writes, or because this
+   * node has lost its disk and only they have the data.
+   */
+  public boolean needsOtherNodes() {
+    return hasMembers() ? !isLastMember() : !new BootstrapFiles(directory).awaited().isEmpty();
+  }
+
+  boolean hasMembers() {
+    return members.getPeersCount() > 0;
+  }
+
+  private boolean isLastMember() {
+    return members.getPeersCount() <= 1 && members.getOldPeersCount() <= 1;
+  }
+
+  private <T> Stream<T> files(Function<Path, @Nullable T> match) throws IOException {
+    try (Stream<Path> files = Files.walk(directory, DEPTH)) {
+      return files.map(match).filter(Objects::nonNull).toList().stream();
+    }
+  }
+
+  private static RuntimeException cannotRead(IOException e) {
+    return StoreErrors.io("read the Raft log", String.valueOf(e.getMessage()), e);
+  }
+
+  private void forEachEntry(Consumer<LogEntryProto> action) throws IOException {
+    for (LogSegmentPath segment : segments) {
+      TornWriteRepair.read(segment, action);
+    }
+  }
+
+  private void track(LogEntryProto entry) {
+    last = TermIndex.valueOf(entry);
+    if (entry.hasConfigurationEntry()) {
+      members = entry.getConfigurationEntry();
+    }
+  }
+
+  /**
+   * Applies the entries of the Raft log that the store lacks, and deletes the Raft log. A store
+   * that was restored from a checkpoint is in no cluster, and stays as it is.
+   *
+   * @param opening opens the store as a member of a cluster
+   * @param acceptsDataLoss whether a store that awaits a repair may leave
+   * @throws io.varve.model.StoreException {@code STORE_UNAVAILABLE} if the store may not leave
+   */
+  public void run(Function<? super LogReplication, MvccStore> opening, boolean acceptsDataLoss) {
+    LogReplication localOnly = own -> own;
+    try (MvccStore store = opening.apply(localOnly)) {
+      Replica replica = store.replica();
+      if (replica.position() != null) {
+        requireTrusted(acceptsDataLoss);
+        if (!DivergenceMarker.isRecordedIn(
+            directory)) { // else the entries may be of another history
+          forEachEntry(entry -> apply(entry, replica));
+        }
+        flushUnlessDamaged(store);
+        replica.deletePosition();
+        log.info(
+            "The store has left its cluster at revision {}, and is standalone now. Its Raft log"
+                + " ended with entry {} of term {}",
+            replica.applied(),
+            last.getIndex(),
+            last.getTerm());
+      }
+    } catch (IOException e) {
+      throw cannotRead(e);
+    }
+    DurableFiles.deleteTree(directory);
+  }
+
+  /**
+   * A flush syncs the store's own log before it reads a file, so the commits are safe either way.
+   */
+  private static void flushUnlessDamaged(MvccStore store) {
+    try {
+      var _ = store.flush();
+    } catch (StoreException e) {
+      if (e.code() != ErrorCode.STORAGE_CORRUPTED) {
+        throw e;
+      }
+      log.warn(
+          "The store leaves its cluster with a corrupt file, and will be read-only. {}",
+          StoreErrors.damage(e));
+    }
+  }
+
+  /**
+   * Refuses a store that awaits a repair. Such a store may have the longest log, and would then
+   * become the source of the next cluster.
+   */
+  private void requireTrusted(boolean acceptsDataLoss) throws IOException {
+    String reason = Quarantine.recordedReason(directory);
+    if (reason == null) {
+      return;
+    }
+    if (!acceptsDataLoss) {
+      throw StoreErrors.unavailable(
+          "This store awaits a repair, so it cannot leave its cluster. "
+              + reason
+              + " Use another node, or restore a backup with varve.restore. To keep this store"
+              + " although its data may be wrong, set varve.recovery.accept-data-loss=true.");
+    }
+    log.warn("This store leaves its cluster without a repair; its data may be wrong. {}", reason);
+  }
+
+  private static void apply(LogEntryProto entry, Replica replica) {
+    ByteString content = entry.getStateMachineLogEntry().getLogData();
+    if (entry.hasStateMachineLogEntry() && !RaftEntry.isPadding(content)) {
+      RaftEntry decoded = RaftEntry.decode(content.asReadOnlyByteBuffer());
+      if (decoded.term() == entry.getTerm()) {
+        ReplicatedStore.apply(decoded.records(), replica);
+      }
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package io.varve.cluster.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.cluster.control.Action.Task;
+import io.varve.cluster.control.NodeView.Fact;
+import io.varve.cluster.model.MemberState;
+import io.varve.cluster.model.RaftView.Health;
+import io.varve.cluster.model.ShutdownPhase;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests single decisions. {@link ClusterSimulationTest} tests how they work together. */
+final class NodeControllerTest {
+  private final ScriptedController node = new ScriptedController();
+
+  @Test
+  void failedNode_takesARoleOnlyAfterARestart_whichWaitsForTheOldServer() {
+    node.health = Health.CLOSING;
+    assertThat(node.tick(0)).isEqualTo(MemberState.FAILED);
+    assertThat(node.actions).doesNotContain(Task.RESTART_SERVER);
+
+    node.health = Health.FAILED;
+    node.tick(100);
+    assertThat(node.settle()).containsOnlyOnce(Task.RESTART_SERVER);
+
+    node.health = Health.RUNNING;
+    assertThat(node.tick(100)).isEqualTo(MemberState.ELECTED);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DUPLICATE", "DIVERGED"})
+  void nodeThatHasLeft_staysOut(MemberState state) {
+    node.tick(0);
+    if (state == MemberState.DIVERGED) {
+      node.facts.add(Fact.DIVERGED);
+    }
+    node.step(
+        new Event.Completed(
+            Task.FIND_DUPLICATE,
+            state == MemberState.DUPLICATE ? new Outcome.Duplicate() : new Outcome.Done()));
+    assertThat(node.settle()).containsOnlyOnce(Task.LEAVE);
+
+    node.health = Health.FAILED;
+    node.facts.add(Fact.QUARANTINED);
+    assertThat(node.tick(60_000)).isEqualTo(state);
+    assertThat(node.actions).isEmpty();
+    assertThat(node.step(new Event.Close())).isEqualTo(MemberState.CLOSED);
+  }
+
+  /** The node n2 has the longer log. */
+  @ParameterizedTest
+  @CsvSource({
+    "DISK_FULL, FOLLOWER, RUNNING, FOLLOWER, n2~a",
+    "DISK_FULL, FOLLOWER, WAITING, FOLLOWER, n3~a",
+    "DISK_FULL, LAGGING, RUNNING, FOLLOWER, n3~a",
+    "DISK_FULL, DISK_FULL, RUNNING, REPAIRING,",
+    "FLUSH_BLOCKED, DISK_FULL, RUNNING, FOLLOWER, n3~a",
+    "QUARANTINED, FOLLOWER, WAITING, DISK_FULL, n3~a",
+    "QUARANTINED, FOLLOWER, WAITING, STALLED, n2~a"
+  })
+  void successor_isTheFittestNode_ifItIsFitterThanTheLeader(
+      Fact fault,
+      MemberState second,
+      ShutdownPhase phase,
+      MemberState third,
+      @Nullable String successor) {
+    node.follower(2, 0L, second, phase, 9);
+    node.follower(3, 0L, third, ShutdownPhase.RUNNING, 8);
+    node.facts.addAll(List.of(Fact.WRITABLE, fault));
+
+    node.tick(0);
+
+    assertThat(node.actions)
+        .filteredOn(Action.Transfer.class::isInstance)
+        .isEqualTo(successor == null ? List.of() : List.of(new Action.Transfer(1, successor)));
+  }
+
+  @Test
+  void electedNode_whoseStoreTakesNoWrites_stepsDown() {
+    node.tick(0);
+    assertThat(node.settle())
+        .contains(new Action.Lead(1))
+        .doesNotContain(new Action.Transfer(1, null));
+
+    node.tick(400);
+    assertThat(node.actions).contains(new Action.Transfer(1, null));
+  }
+
+  @Test
+  void idleLeader_runsFewTasks() {
+    node.facts.add(Fact.WRITABLE);
+    List<Action> secondMinute = new ArrayList<>();
+
+    for (int second = 0; second < 120; second++) {
+      node.tick(1_000);
+      List<Action> actions = node.settle();
+      secondMinute.addAll(second < 60 ? List.of() : actions);
+    }
+
+    assertThat(secondMinute)
+        .hasSizeLessThan(20)
+        .contains(Task.TRIM_LOG, Task.CHECK_LINKS, Task.RAISE_SAFE_POINT);
+  }
+}

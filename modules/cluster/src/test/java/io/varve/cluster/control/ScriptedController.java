@@ -1,0 +1,119 @@
+package io.varve.cluster.control;
+
+import io.varve.cluster.control.NodeView.Fact;
+import io.varve.cluster.model.Handshake;
+import io.varve.cluster.model.Member;
+import io.varve.cluster.model.MemberState;
+import io.varve.cluster.model.NodeProfile;
+import io.varve.cluster.model.Quorum;
+import io.varve.cluster.model.RaftView;
+import io.varve.cluster.model.RaftView.Health;
+import io.varve.cluster.model.RaftView.Role;
+import io.varve.cluster.model.ShutdownPhase;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The controller of the node n1, which Raft has elected, with a view that a test sets. */
+final class ScriptedController {
+  final EnumSet<Fact> facts = EnumSet.of(Fact.ELECTED);
+  Health health = Health.RUNNING;
+  long term = 1;
+  long clockOffsetMs;
+
+  /** The actions of the last step. */
+  List<Action> actions = List.of();
+
+  private final Map<String, NodeView.Peer> peers = new TreeMap<>();
+  private final Map<String, RaftView.Follower> followers = new TreeMap<>();
+  private final NodeController controller =
+      new NodeController(
+          new ControlSettings("n1~a", 1_000, false, false, List.of()), view(), new Random(1));
+  private long nowMs;
+
+  /** Sets a follower. {@code aheadMs} is null if it does not respond to probes. */
+  void follower(
+      int number, @Nullable Long aheadMs, MemberState state, ShutdownPhase phase, long matchIndex) {
+    String id = "n" + number;
+    var handshake =
+        aheadMs == null
+            ? null
+            : new Handshake(
+                1,
+                "test",
+                id,
+                "a",
+                "",
+                true,
+                List.of("n1~a"),
+                aheadMs,
+                state,
+                0,
+                0,
+                phase,
+                0,
+                Map.of(),
+                NodeProfile.NONE,
+                Map.of());
+    peers.put(
+        id + "~a",
+        new NodeView.Peer(
+            new Member(id, InetSocketAddress.createUnresolved(id, 1), id + ":2"),
+            handshake != null,
+            handshake,
+            -1));
+    followers.put(id + "~a", new RaftView.Follower(matchIndex, 0, 0));
+  }
+
+  MemberState tick(long elapsedMs) {
+    nowMs += elapsedMs;
+    return step(new Event.Tick());
+  }
+
+  MemberState step(Event event) {
+    NodeController.Result result = controller.step(event, view(), nowMs);
+    actions = result.actions();
+    return result.status().state();
+  }
+
+  /** Completes the last actions, and those that follow at once. Returns all of them. */
+  List<Action> settle() {
+    List<Action> all = new ArrayList<>(actions);
+    for (int i = 0; i < all.size(); i++) {
+      if (!(all.get(i) instanceof Action.Log)) {
+        step(new Event.Completed(all.get(i), new Outcome.Done()));
+        all.addAll(actions);
+      }
+    }
+    return all;
+  }
+
+  private NodeView view() {
+    var members = Quorum.of(Stream.concat(Stream.of("n1~a"), peers.keySet().stream()).toList());
+    var raft =
+        new RaftView(
+            health,
+            Role.LEADER,
+            term,
+            "n1~a",
+            0,
+            new RaftView.Configuration(members, null, true, Set.of()),
+            new RaftView.Log(9, 9, 9),
+            followers);
+    return new NodeView(
+        health == Health.RUNNING ? raft : RaftView.empty(health, Role.UNKNOWN),
+        facts,
+        9,
+        null,
+        peers,
+        List.of(),
+        clockOffsetMs);
+  }
+}
