@@ -40,7 +40,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 final class ClusterConfiguration {
   private static final int DEFAULT_HTTP_PORT = 8080;
   private static final String READINESS_SCHEDULER = "readinessScheduler";
-  private static final Duration READINESS_INTERVAL = Duration.ofMillis(100);
+  private static final Duration READINESS_INTERVAL = Duration.ofMillis(250);
 
   @Bean
   ClusterSettings clusterSettings(

@@ -28,6 +28,9 @@ public final class CarrierScaler {
 
   private static final Duration TICK = Duration.ofMillis(10);
 
+  /** The tick after {@link #QUIET_TICKS} in which no virtual thread has waited. */
+  private static final Duration IDLE_TICK = Duration.ofMillis(100);
+
   /** With a single carrier, one call that reads the disk would hold up all other calls. */
   private static final int MIN_FEW = 2;
 
@@ -42,6 +45,7 @@ public final class CarrierScaler {
   private volatile boolean isProbeWaiting;
   private int probeTicks;
   private int quietTicks;
+  private int idleTicks;
   private int diskTicks;
   private long lastReadBytes;
 
@@ -74,7 +78,7 @@ public final class CarrierScaler {
     var scaler = new CarrierScaler(scheduler, few, many, CarrierIoCounters::diskReadBytes);
     try {
       while (true) {
-        LockSupport.parkNanos(TICK.toNanos());
+        LockSupport.parkNanos((scaler.idleTicks < QUIET_TICKS ? TICK : IDLE_TICK).toNanos());
         scaler.tick();
       }
     } finally {
@@ -84,6 +88,7 @@ public final class CarrierScaler {
 
   void tick() {
     boolean hasQueue = scheduler.getQueuedVirtualThreadCount() > 0;
+    idleTicks = hasQueue ? 0 : Math.min(idleTicks + 1, QUIET_TICKS);
     if (hasQueue && (isProbeLate() || hasReadFromDisk())) {
       quietTicks = 0;
       scheduler.setParallelism(many);

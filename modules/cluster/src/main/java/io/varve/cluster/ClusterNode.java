@@ -8,6 +8,7 @@ import io.varve.cluster.consistency.DivergenceCheck;
 import io.varve.cluster.consistency.ReadBarrier;
 import io.varve.cluster.control.ControlSettings;
 import io.varve.cluster.control.Event;
+import io.varve.cluster.control.NodeStatus;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.ClusterStatus;
 import io.varve.cluster.model.Handshake;
@@ -167,10 +168,12 @@ public final class ClusterNode implements AutoCloseable {
   }
 
   private Handshake handshake() {
+    NodeStatus status = loop.status(); // before the members, so that no removal is missed
+
     return running()
         .failover()
         .addTo(running().node().handshake())
-        .with(state(), loop.status().shutdownPhase(), store.oldestRead());
+        .with(status.state(), status.shutdownPhase(), store.oldestRead(), status.removing());
   }
 
   private static LongFunction<CompletableFuture<Long>> blocking(LongFunction<Long> handler) {

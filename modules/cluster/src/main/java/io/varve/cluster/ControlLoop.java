@@ -106,7 +106,7 @@ final class ControlLoop {
         result.actions().forEach(action -> dispatch(action, worker));
         delayMs = result.delayMs();
       }
-    } catch (InterruptedException | RuntimeException e) {
+    } catch (InterruptedException | RuntimeException | Error e) {
       log.error(
           "The controller of this node has failed, so the node leaves its cluster. Restart the"
               + " process, and report this error",

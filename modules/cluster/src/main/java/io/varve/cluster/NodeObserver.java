@@ -84,6 +84,7 @@ final class NodeObserver implements RaftStateMachine.Listener {
               parts.node()::locate);
       parts.peers().handshakes().forEach(parts.node().httpAddresses()::learn);
       parts.monitor().update();
+      parts.peers().setIdle(loop.status().isIdle());
       isElected = raft.role() == RaftView.Role.LEADER && isElected(raft.term());
     } catch (RuntimeException e) {
       log.debug("The Raft server cannot be sampled while it starts or stops", e);
@@ -120,7 +121,7 @@ final class NodeObserver implements RaftStateMachine.Listener {
       case FLUSH_BLOCKED -> store.sessions().latest().store().replica().isFlushBlocked();
       case SNAPSHOT_WAITING -> store.isSnapshotWaitingForCommit();
       case COMPARISON_DUE -> parts.consistency().isDue();
-      case NEEDS_REPAIR -> parts.consistency().needsRepair();
+      case NEEDS_REPAIR -> store.quarantine().needsRepair();
       case QUARANTINED -> store.quarantine().isActive();
       case STORE_CLOSED -> store.quarantine().isClosed();
       case DIVERGED -> store.divergence().isFound();

@@ -105,6 +105,7 @@ final class NodeWorker {
       case FETCH_COPY -> new Outcome.Copy(repair.fetch());
       case INSTALL_COPY -> done(repair::install);
       case DISCARD_COPY -> done(repair::discard);
+      case CHECK_STORE -> done(parts.consistency()::checkStore);
       case COMPARE_STORES -> done(parts.consistency()::compare);
       case RAISE_SAFE_POINT ->
           done(() -> store.raiseSafePoint(parts.monitor().oldestReadOfFollowers()));

@@ -20,6 +20,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,9 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
   private final Consumer<WriteMonitorStats> reclaimSpace;
   private final LongSupplier nanoTime;
   private final ReclaimBackoff backoff = new ReclaimBackoff();
+
+  /** The disk of each directory. Finding it reads the table of all mounts. */
+  private final Map<Path, FileStore> fileStores = new ConcurrentHashMap<>();
 
   /** Written by one run at a time, and read by any thread. */
   private volatile WriteMonitorStats stats = WriteMonitorStats.NONE;
@@ -82,7 +87,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
 
   @Override
   public WriteMonitorStats runOnce() {
-    List<Space> disks = directories.stream().map(Space::of).toList();
+    List<Space> disks = directories.stream().map(this::spaceOf).toList();
     Space ofStore = disks.getFirst();
     WriteRules.Reading reading = read(Collections.min(disks, comparingLong(Space::freeBytes)));
     WriteMonitorStats before = stats;
@@ -117,7 +122,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
 
   /** Sets the default bound on history from the size of the disk, as each run does. */
   public void boundHistory() {
-    boundHistory(sessions.latest().store(), Space.of(directories.getFirst()));
+    boundHistory(sessions.latest().store(), spaceOf(directories.getFirst()));
   }
 
   private void boundHistory(MvccStore store, Space disk) {
@@ -132,14 +137,18 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
   }
 
   /** The space of a disk. */
-  private record Space(long freeBytes, long totalBytes) {
-    static Space of(Path directory) {
-      try {
-        FileStore disk = Files.getFileStore(directory);
-        return new Space(disk.getUsableSpace(), disk.getTotalSpace());
-      } catch (IOException e) {
-        throw StoreErrors.io("read the free disk space", e.toString(), e);
+  private record Space(long freeBytes, long totalBytes) {}
+
+  private Space spaceOf(Path directory) {
+    try {
+      FileStore disk = fileStores.get(directory);
+      if (disk == null) {
+        disk = Files.getFileStore(directory);
+        fileStores.put(directory, disk);
       }
+      return new Space(disk.getUsableSpace(), disk.getTotalSpace());
+    } catch (IOException e) {
+      throw StoreErrors.io("read the free disk space", e.toString(), e);
     }
   }
 

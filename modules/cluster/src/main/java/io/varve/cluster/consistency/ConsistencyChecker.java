@@ -50,8 +50,8 @@ public final class ConsistencyChecker {
     return repair;
   }
 
-  /** Records corruption that the store has found, and returns whether the store needs a repair. */
-  public boolean needsRepair() {
+  /** Records corruption that the store has found. May wait for the disk. */
+  public void checkStore() {
     try {
       StoreException corruption =
           store.quarantine().needsRepair() ? null : store.sessions().store().integrity().damage();
@@ -61,7 +61,6 @@ public final class ConsistencyChecker {
     } catch (StoreException _) {
       // The store is not open at the moment.
     }
-    return store.quarantine().needsRepair();
   }
 
   /** Whether a comparison is due. Every node knows that, so a new leader keeps the schedule. */

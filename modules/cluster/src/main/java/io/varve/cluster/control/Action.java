@@ -26,6 +26,7 @@ public sealed interface Action {
     INSTALL_COPY("install a copy of a store"),
     DISCARD_COPY("delete a copy of a store"),
     COMPARE_STORES("compare the stores"),
+    CHECK_STORE("check its store"),
     RAISE_SAFE_POINT("raise the safe point"),
     TRIM_LOG("trim its Raft log"),
     RELOAD_MEMBERS("read the members file"),

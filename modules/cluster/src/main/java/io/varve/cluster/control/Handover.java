@@ -11,6 +11,7 @@ import io.varve.cluster.model.ShutdownPhase;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -85,7 +86,9 @@ final class Handover {
     }
     String successor = reason == Reason.DEADLOCKED ? null : successor(reason.fitness);
     if (reason == Reason.STALLED) {
-      if (successor != null && canAbdicate() && abdication.isDue(Step.TICK_MS)) {
+      if (successor != null
+          && othersAreAMajority(each -> step.isResponsive(each) || reaches(successor, each))
+          && abdication.isDue(Step.TICK_MS)) {
         abdication.start(new Action.Abdicate(step.raft().term(), successor), _ -> {});
       }
     } else if ((successor != null || reason.fitness == Fitness.UNABLE)
@@ -105,10 +108,17 @@ final class Handover {
 
   /** Whether the other nodes could elect a leader without this node. */
   boolean canAbdicate() {
-    return step.raft()
-            .quorum()
-            .isReached(each -> !each.equals(step.memberId()) && step.isResponsive(each))
-        && successor(Fitness.UNABLE) != null;
+    return othersAreAMajority(step::isResponsive) && successor(Fitness.UNABLE) != null;
+  }
+
+  private boolean othersAreAMajority(Predicate<String> isUp) {
+    return step.raft().quorum().isReached(each -> !each.equals(step.memberId()) && isUp.test(each));
+  }
+
+  /** A member that this leader cannot reach may still vote for the successor. */
+  private boolean reaches(String successor, String member) {
+    Handshake reported = step.view().handshakeOf(successor);
+    return reported != null && !reported.linkProblems().containsKey(Member.idOf(member));
   }
 
   /** Returns the fittest follower above {@code own}, and among equals the longest log; or null. */

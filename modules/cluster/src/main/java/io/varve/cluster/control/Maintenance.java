@@ -31,9 +31,21 @@ final class Maintenance {
     return isDuplicate;
   }
 
+  /** Returns {@link NodeStatus#isIdle}. */
+  boolean isIdle() {
+    return step.nowMs() - Math.max(writtenMs, unsettledMs) >= SETTLE_MS;
+  }
+
+  private boolean isAnyHeartbeatLate() {
+    long limitMs = step.settings().electionTimeoutMs() * 3 / 4;
+    return step.raft().leaderSilentMs() >= limitMs
+        || step.raft().followers().values().stream().anyMatch(each -> each.silentMs() >= limitMs);
+  }
+
   void decide(MemberState state) {
     boolean isServing = state == MemberState.LEADER || state == MemberState.FOLLOWER;
     if (!isServing
+        || isAnyHeartbeatLate()
         || step.handshakes().size() < step.view().peers().size()
         || step.handshakes().stream().anyMatch(other -> !other.linkProblems().isEmpty())) {
       unsettledMs = step.nowMs();
@@ -52,6 +64,7 @@ final class Maintenance {
     // A new address restarts the Raft server, which would break the copy that a new node receives.
     repeat(Task.LOCATE_MEMBERS, interval(SECOND_MS, unsettledMs), step.isMember());
     repeat(Task.TRIM_LOG, interval(SECOND_MS, Math.max(writtenMs, unsettledMs)), commitIndex >= 0);
+    repeat(Task.CHECK_STORE, isIdle() ? 10 * SECOND_MS : SECOND_MS, true);
     repeat(Task.FORGET_BOOTSTRAP, SECOND_MS, isServing && step.is(Fact.FOUNDER));
     repeat(
         Task.RAISE_SAFE_POINT,

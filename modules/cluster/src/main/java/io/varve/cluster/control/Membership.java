@@ -198,13 +198,28 @@ final class Membership {
       done.accept(noSuchMember());
       return;
     }
+    Consumer<Outcome> end =
+        outcome -> {
+          shutdown.setRemoving("");
+          done.accept(outcome);
+        };
+    shutdown.setRemoving(member);
     lane.start(
         new Action.Survey(step.view().reachable()),
-        _ -> {
-          if (keepsMajority(member, each -> phaseOf(each) != ShutdownPhase.STOPPING)) {
-            lane.start(new Action.RemoveMember(step.raft().term(), member), done);
+        replies -> {
+          Predicate<String> runs =
+              each ->
+                  each.equals(step.memberId())
+                      || replies.handshakes().stream()
+                          .anyMatch(
+                              other ->
+                                  other.memberId().equals(each)
+                                      && other.shutdownPhase() != ShutdownPhase.STOPPING);
+          if (keepsMajority(
+              member, each -> runs.test(each) && phaseOf(each) != ShutdownPhase.STOPPING)) {
+            lane.start(new Action.RemoveMember(step.raft().term(), member), end);
           } else { // the change could neither be committed nor taken back
-            done.accept(
+            end.accept(
                 Step.refusal(
                     "Cannot remove node %s: most of the remaining members do not respond or are"
                         + " stopping, so the cluster could commit no writes. Start those members"

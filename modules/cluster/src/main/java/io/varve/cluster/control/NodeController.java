@@ -281,6 +281,8 @@ public final class NodeController {
         formation.awaited(state),
         elections.lostTerm(),
         couldLead,
-        stall.stalls());
+        stall.stalls(),
+        shutdown.removing(),
+        maintenance.isIdle());
   }
 }

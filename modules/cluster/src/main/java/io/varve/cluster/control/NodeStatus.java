@@ -1,5 +1,6 @@
 package io.varve.cluster.control;
 
+import io.varve.cluster.model.Handshake;
 import io.varve.cluster.model.MemberState;
 import io.varve.cluster.model.RaftView;
 import io.varve.cluster.model.RaftView.Role;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param lostTerm the term whose leader this node has lost; negative if there is none
  * @param couldLead whether this follower would serve if it were elected
  * @param stalls how often the entries of this node have stopped committing while it led
+ * @param removing see {@link Handshake#removing}
+ * @param isIdle whether the cluster has been healthy and without writes for a while
  */
 public record NodeStatus(
     MemberState state,
@@ -24,14 +27,17 @@ public record NodeStatus(
     @Nullable String awaited,
     long lostTerm,
     boolean couldLead,
-    long stalls) {
+    long stalls,
+    String removing,
+    boolean isIdle) {
 
   static final long REFUSED = -1;
   static final long LEADING = -2;
 
   /** Returns the status of a node whose controller does not run. */
   public static NodeStatus of(MemberState state) {
-    return new NodeStatus(state, ShutdownPhase.RUNNING, false, false, null, -1, false, 0);
+    return new NodeStatus(
+        state, ShutdownPhase.RUNNING, false, false, null, -1, false, 0, "", false);
   }
 
   /**

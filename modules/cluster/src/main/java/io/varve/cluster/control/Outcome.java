@@ -4,10 +4,18 @@ import io.varve.cluster.model.Handshake;
 import io.varve.cluster.model.Member;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** How an {@link Action} has ended. */
 public sealed interface Outcome {
+  /** Returns the handshakes of the nodes that have responded to a survey. */
+  default List<Handshake> handshakes() {
+    return this instanceof Replies(var all)
+        ? all.stream().map(Reply::handshake).filter(Objects::nonNull).toList()
+        : List.of();
+  }
+
   /** The outcome of an action that has succeeded, and has no result. */
   record Done() implements Outcome {}
 

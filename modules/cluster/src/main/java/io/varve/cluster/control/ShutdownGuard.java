@@ -2,16 +2,15 @@ package io.varve.cluster.control;
 
 import static java.util.Objects.requireNonNull;
 
-import io.varve.cluster.control.Outcome.Reply;
 import io.varve.cluster.model.Handshake;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
 import io.varve.cluster.model.Quorum;
+import io.varve.cluster.model.RaftView;
 import io.varve.cluster.model.ShutdownPhase;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,8 @@ final class ShutdownGuard {
    * Two nodes that are told to stop at once must not each count on the other. So a node enters
    * STOPPING before it asks the others, and counts none that is STOPPING. Of two nodes, the one
    * that asks later sees the phase of the other, as in Dekker's algorithm. A node that finds too
-   * few returns to WAITING, where it counts again, and retries after a random time.
+   * few returns to WAITING, where it counts again, and retries after a random time. A leader announces
+   * the removal of a member in the same way before it asks (Membership).
    */
 
   private static final long MIN_PAUSE_MS = 200;
@@ -48,6 +48,11 @@ final class ShutdownGuard {
   private final Step.Lane lane;
   private ShutdownPhase phase = ShutdownPhase.RUNNING;
   private Event.@Nullable Stop request;
+  private String removing = "";
+
+  /** The voters as last seen, which a restart of the Raft server does not change. */
+  private Quorum quorum = Quorum.of(List.of());
+
   private long timeoutMs;
   private long requestedMs;
   private long neededMs;
@@ -62,6 +67,14 @@ final class ShutdownGuard {
 
   ShutdownPhase phase() {
     return phase;
+  }
+
+  String removing() {
+    return removing;
+  }
+
+  void setRemoving(String member) {
+    removing = member;
   }
 
   void request(Event.Stop stop) {
@@ -81,6 +94,7 @@ final class ShutdownGuard {
   }
 
   void decide(boolean hasLeader) {
+    quorum = step.raft().role() == RaftView.Role.UNKNOWN ? quorum : step.raft().quorum();
     if (request != null && lane.isDue(pauseMs)) {
       // A listed node that is no member may be receiving its copy of the store.
       List<Member> nodes =
@@ -92,10 +106,7 @@ final class ShutdownGuard {
   }
 
   private void onReplies(Outcome outcome, boolean hasLeader) {
-    List<Handshake> others =
-        outcome instanceof Outcome.Replies(var replies)
-            ? replies.stream().map(Reply::handshake).filter(Objects::nonNull).toList()
-            : List.of();
+    List<Handshake> others = outcome.handshakes();
     if (hasLeader
         && !removal.isRemovedForLeader(others)
         && others.stream().anyMatch(other -> other.shutdownPhase() == ShutdownPhase.RUNNING)) {
@@ -139,7 +150,7 @@ final class ShutdownGuard {
 
   /** Whether this node has no vote, is the only member, or the other nodes have a majority. */
   private boolean isDispensable(List<Handshake> others) {
-    Quorum quorum = step.raft().quorum();
+
     List<String> staying =
         others.stream()
             .filter(
@@ -150,7 +161,16 @@ final class ShutdownGuard {
             .toList();
     return !quorum.voters().contains(step.memberId())
         || quorum.voters().size() == 1
-        || quorum.isReached(staying::contains);
+        || (survives(quorum, removing, staying)
+            && others.stream()
+                .filter(other -> other.state() == MemberState.LEADER)
+                .allMatch(
+                    leader -> survives(Quorum.of(leader.members()), leader.removing(), staying)));
+  }
+
+  private static boolean survives(Quorum quorum, String removed, List<String> staying) {
+    return quorum.isReached(staying::contains)
+        && quorum.without(removed).isReached(staying::contains);
   }
 
   private void release() {

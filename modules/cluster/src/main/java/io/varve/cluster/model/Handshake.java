@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param linkProblems a sentence for each member that it cannot reach, by the id of that member
  * @param profile its settings and certificates
  * @param httpAddresses the HTTP addresses with which the members have joined, by member id
+ * @param removing the member that this leader is about to remove; empty if there is none
  */
 public record Handshake(
     int format,
@@ -49,7 +50,8 @@ public record Handshake(
     int httpPort,
     Map<String, String> linkProblems,
     NodeProfile profile,
-    Map<String, HttpAddress> httpAddresses) {
+    Map<String, HttpAddress> httpAddresses,
+    String removing) {
   /** Raised with every change that another version of Varve could not read. */
   static final int FORMAT = 1;
 
@@ -89,7 +91,8 @@ public record Handshake(
         0,
         Map.of(),
         NodeProfile.NONE,
-        Map.of());
+        Map.of(),
+        "");
   }
 
   /** Throws {@code STORE_UNAVAILABLE} unless the node reads this version of the on-disk format. */
@@ -102,7 +105,8 @@ public record Handshake(
   }
 
   /** Returns this handshake with the current state of its node. */
-  public Handshake with(MemberState now, ShutdownPhase shutdownPhaseNow, long oldestReadNow) {
+  public Handshake with(
+      MemberState now, ShutdownPhase shutdownPhaseNow, long oldestReadNow, String removingNow) {
     return new Handshake(
         format,
         clusterName,
@@ -119,7 +123,8 @@ public record Handshake(
         httpPort,
         linkProblems,
         profile,
-        httpAddresses);
+        httpAddresses,
+        removingNow);
   }
 
   /**
@@ -147,7 +152,8 @@ public record Handshake(
         httpPortNow,
         linkProblemsNow,
         profileNow,
-        httpAddressesNow);
+        httpAddressesNow,
+        removing);
   }
 
   /** Returns the id of the node together with its disk, as text. */

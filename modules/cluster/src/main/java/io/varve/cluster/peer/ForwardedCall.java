@@ -4,7 +4,6 @@ import io.varve.cluster.proto.ForwardResponse;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 
 /**
  * A call of a client that this node has passed to another node. Its response comes in parts. Used
@@ -44,6 +43,6 @@ public final class ForwardedCall implements AutoCloseable {
 
   @Override
   public void close() {
-    stream.abandon(id, part.state() != Future.State.SUCCESS);
+    stream.abandon(id);
   }
 }

@@ -37,6 +37,9 @@ final class ForwardingStream {
   private long nextId;
 
   @GuardedBy("this")
+  private long answeredId = -1;
+
+  @GuardedBy("this")
   private boolean isConnected;
 
   private volatile boolean isRetired;
@@ -123,21 +126,23 @@ final class ForwardingStream {
   }
 
   /**
-   * Forgets a call. If it got no response, the connection may be broken although probes succeed.
+   * Forgets a call. If neither it nor a later call got a response, the connection may be broken
+   * although probes succeed.
    */
-  synchronized void abandon(long id, boolean isUnanswered) {
+  synchronized void abandon(long id) {
     if (calls.remove(id) != null) {
       unsent.remove(id);
       if (isConnected && !isLegacy) {
         grpc.sendMessage(
             ForwardRequest.newBuilder().setId(id).setCancel(Empty.getDefaultInstance()).build());
       }
-      isRetired = isRetired || isUnanswered;
+      isRetired = isRetired || answeredId < id;
       disconnectIfDone();
     }
   }
 
   private synchronized void receive(ForwardResponse response) {
+    answeredId = Math.max(answeredId, response.getId());
     ForwardedCall call =
         response.getPart() == Part.MORE
             ? calls.get(response.getId())

@@ -36,6 +36,7 @@ final class HandshakeCodec {
         .putAllSettingDigests(own.profile().settings())
         .addAllApiCertificates(own.profile().apiCertificates())
         .setHttpAddresses(HttpAddress.encode(own.httpAddresses()))
+        .setRemoving(own.removing())
         .build();
   }
 
@@ -58,7 +59,8 @@ final class HandshakeCodec {
         other.getHttpPort(),
         other.getLinkProblemsMap(),
         new NodeProfile(other.getSettingDigestsMap(), Set.copyOf(other.getApiCertificatesList())),
-        HttpAddress.decode(other.getHttpAddresses()));
+        HttpAddress.decode(other.getHttpAddresses()),
+        other.getRemoving());
   }
 
   private static @Nullable MemberState stateOf(String name) {

@@ -11,9 +11,9 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The connections to another member, which is probed twice a second. Thread-safe. */
+/**
+ * The connections to another member, which is probed twice a second unless the cluster is idle.
+ * Thread-safe.
+ */
 public final class PeerConnection implements AutoCloseable {
   /*
    * TCP and gRPC wait ever longer before they retry a connection that has failed, and stay with the
@@ -37,6 +40,7 @@ public final class PeerConnection implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(PeerConnection.class);
 
   private static final Duration PROBE_PAUSE = Duration.ofMillis(500);
+  private static final Duration IDLE_PROBE_PAUSE = Duration.ofMillis(2_500);
 
   /**
    * The pause after the first failure. A process that ends resets a probe, and refuses the next.
@@ -81,8 +85,9 @@ public final class PeerConnection implements AutoCloseable {
   private volatile boolean isReachable = true;
   private volatile int httpPort;
   private volatile boolean isLegacy;
+  private volatile boolean isIdle;
 
-  /** Ends the pause after a failed probe, when the member calls this node. */
+  /** Ends the pause between two probes. */
   private final Semaphore wakeUp = new Semaphore(0);
 
   /** When the port began to refuse connections; null unless it has refused the last probe. */
@@ -138,7 +143,8 @@ public final class PeerConnection implements AutoCloseable {
 
   void recordCaller(InetAddress from) {
     calledFrom.set(from);
-    if (!isReachable) {
+    // Only a refusing port shows a restart. Two nodes that reject each other must not speed up.
+    if (refusedNanos != null) {
       wakeUp.release();
     }
   }
@@ -146,6 +152,21 @@ public final class PeerConnection implements AutoCloseable {
   void refresh(Handshake newer) {
     if (isReachable) {
       handshake = newer;
+    }
+  }
+
+  void setIdle(boolean isIdleNow) {
+    boolean wasIdle = isIdle;
+    isIdle = isIdleNow;
+    if (wasIdle && !isIdleNow) {
+      wakeUp.release();
+    }
+  }
+
+  private void pause() throws InterruptedException {
+    if (wakeUp.tryAcquire(
+        (isIdle ? IDLE_PROBE_PAUSE : PROBE_PAUSE).toNanos(), TimeUnit.NANOSECONDS)) {
+      var _ = wakeUp.drainPermits();
     }
   }
 
@@ -244,8 +265,8 @@ public final class PeerConnection implements AutoCloseable {
         disconnect();
         if (!resolveToCaller()) {
           Thread.sleep(FIRST_RETRY_PAUSE);
-          if (!isFirstFailure && wakeUp.tryAcquire(PROBE_PAUSE.toNanos(), TimeUnit.NANOSECONDS)) {
-            var _ = wakeUp.drainPermits();
+          if (!isFirstFailure) {
+            pause();
           }
         }
       }
@@ -309,7 +330,7 @@ public final class PeerConnection implements AutoCloseable {
   private void probeUntilFailure() throws IOException, InterruptedException {
     ManagedChannel channel = peerClient.channelTo(member);
     try {
-      CountDownLatch broken = null;
+      var isWatched = new AtomicBoolean();
       while (true) {
         Handshake response = peerClient.probe(channel);
         if (!response.nodeId().equals(member.id())) {
@@ -327,13 +348,15 @@ public final class PeerConnection implements AutoCloseable {
           disconnect();
           onReturn.run();
         }
-        if (broken == null) {
-          broken = new CountDownLatch(1);
-          channel.notifyWhenStateChanged(ConnectivityState.READY, broken::countDown);
+        if (!isWatched.getAndSet(true)) {
+          channel.notifyWhenStateChanged(
+              ConnectivityState.READY,
+              () -> {
+                isWatched.set(false);
+                wakeUp.release();
+              });
         }
-        if (broken.await(PROBE_PAUSE.toNanos(), TimeUnit.NANOSECONDS)) {
-          broken = null;
-        }
+        pause();
       }
     } finally {
       channel.shutdownNow();

@@ -150,6 +150,11 @@ public final class PeerRegistry implements AutoCloseable {
     }
   }
 
+  /** Lets the probes run less often while the cluster is idle. */
+  public void setIdle(boolean isIdle) {
+    connected.values().forEach(peer -> peer.setIdle(isIdle));
+  }
+
   private Stream<PeerConnection> named(String id) {
     return connected.values().stream().filter(peer -> peer.member().id().equals(id));
   }

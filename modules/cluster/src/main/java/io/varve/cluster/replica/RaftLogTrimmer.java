@@ -80,11 +80,13 @@ public final class RaftLogTrimmer {
     if (store.needsRaftLog()) {
       return;
     }
-    long flushed = store.position().persistFlushed().entry().getIndex();
-    if (isTooLarge && flushed < excess) {
-      flushed = store.position().flushAndPersist().entry().getIndex();
+    if (store.position().persistFlushed().entry().getIndex() < excess && isTooLarge) {
+      var _ = store.position().flushAndPersist();
     }
-    long index = Math.min(flushed, lastIndexBeyond(RETAINED_BYTES, segments));
+    long index =
+        Math.min(
+            store.position().flushed().entry().getIndex(),
+            lastIndexBeyond(RETAINED_BYTES, segments));
     if (index >= 0 && !store.needsRaftLog()) {
       var _ = entries.purge(index);
     }

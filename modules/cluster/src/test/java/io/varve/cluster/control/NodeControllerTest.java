@@ -104,7 +104,7 @@ final class NodeControllerTest {
     }
 
     assertThat(secondMinute)
-        .hasSizeLessThan(20)
+        .hasSizeLessThan(30)
         .contains(Task.TRIM_LOG, Task.CHECK_LINKS, Task.RAISE_SAFE_POINT);
   }
 }

@@ -61,7 +61,8 @@ final class ScriptedController {
                 0,
                 Map.of(),
                 NodeProfile.NONE,
-                Map.of());
+                Map.of(),
+                "");
     peers.put(
         id + "~a",
         new NodeView.Peer(

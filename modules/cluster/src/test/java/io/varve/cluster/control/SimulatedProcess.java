@@ -147,6 +147,13 @@ final class SimulatedProcess {
         other.server.hasLog
             ? other.server.log.members.current()
             : process.listed.stream().map(Member::id).toList();
+    Map<String, String> links = new HashMap<>();
+    process.probes.forEach(
+        (id, probe) -> {
+          if (!probe.isReachable) {
+            links.put(Member.idOf(id), "broken");
+          }
+        });
     return new Handshake(
         1,
         "test",
@@ -161,9 +168,10 @@ final class SimulatedProcess {
         0,
         process.status.shutdownPhase(),
         0,
-        Map.of(),
+        links,
         NodeProfile.NONE,
-        Map.of());
+        Map.of(),
+        process.status.removing());
   }
 
   private NodeView view() {

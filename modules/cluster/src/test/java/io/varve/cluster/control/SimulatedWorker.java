@@ -139,6 +139,7 @@ final class SimulatedWorker {
       case LEAVE,
           DISCARD_COPY,
           COMPARE_STORES,
+          CHECK_STORE,
           RAISE_SAFE_POINT,
           TRIM_LOG,
           LOCATE_MEMBERS,

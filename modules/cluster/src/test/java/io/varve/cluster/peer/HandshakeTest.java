@@ -41,7 +41,8 @@ final class HandshakeTest {
         8081,
         Map.of(),
         NodeProfile.NONE,
-        Map.of());
+        Map.of(),
+        "");
   }
 
   private static final Handshake HERE = handshake(1, "varve", "n1", false);
@@ -67,7 +68,9 @@ final class HandshakeTest {
 
   @Test
   void handshake_comesAsItWasSent_withTheDifferenceOfTheClocks() {
-    Handshake sent = handshake(1, "varve", "n2", true);
+    Handshake sent =
+        handshake(1, "varve", "n2", true)
+            .with(MemberState.LEADER, ShutdownPhase.WAITING, 3, "n1=a");
     assertThat(HandshakeCodec.decode(HandshakeCodec.encode(sent, 1_000), 900, 1_100))
         .isEqualTo(sent);
     assertThat(HandshakeCodec.decode(HandshakeCodec.encode(sent, 1_000), 1_200, 1_300).aheadMs())

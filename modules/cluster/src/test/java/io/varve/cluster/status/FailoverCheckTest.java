@@ -52,7 +52,8 @@ final class FailoverCheckTest {
         httpPort,
         links,
         NodeProfile.NONE,
-        Map.of());
+        Map.of(),
+        "");
   }
 
   private static List<String> problems(ClusterStatus cluster, Handshake... others) {
@@ -73,7 +74,7 @@ final class FailoverCheckTest {
                 + " DISK_FULL, n5 is unreachable.");
     assertThat(problems(cluster(LEADER, FOLLOWER))).hasSize(1);
     Handshake skewed = second(60_000, 8080, Map.of());
-    Handshake stopping = second(0, 8080, Map.of()).with(FOLLOWER, ShutdownPhase.WAITING, 0);
+    Handshake stopping = second(0, 8080, Map.of()).with(FOLLOWER, ShutdownPhase.WAITING, 0, "");
     assertThat(problems(cluster(LEADER, FOLLOWER, FOLLOWER), skewed))
         .singleElement()
         .asString()
