@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -196,6 +197,42 @@ final class EraserTest {
       assertThat(now.history(KEY, 9)).isEmpty();
       assertThatThrownBy(() -> held.get(KEY)).hasMessageContaining("erased");
     }
+  }
+
+  @Test
+  void restoreOfAReplacedStore_keepsThePastOfKeysThatLoseNothing() {
+    source.start();
+    source.upload();
+    var _ = source.put("secrets/a", "old");
+    long fork = source.put("secrets/z", "old");
+    var _ = source.put("secrets/own", "1");
+    var _ = source.store().holds().add("00000000000000aa", null, Duration.ofDays(1), null);
+    long last = source.put("secrets/own", "2");
+    source.upload();
+    BackupLocation first = source.location().ofStore(source.store().storeId());
+    var _ = source.restore(first, fork);
+    var _ = source.put("secrets/a", "new");
+    var _ = source.put("secrets/z", "new");
+    var _ = source.store().eraser().order(KeyRange.prefix(Key.of("secrets/")));
+
+    var _ = source.restore(first, last);
+
+    try (Snapshot now = source.store().snapshot()) {
+      assertThat(
+              Stream.of("a", "own", "z")
+                  .map(name -> now.history(Key.of("secrets/" + name), 9).size()))
+          .containsExactly(0, 2, 0);
+    }
+  }
+
+  @Test
+  void order_countsNoValueThatARenewalKeeps() {
+    source.start();
+    long renewed = source.put(KEY.toString(), "x".repeat(3_000));
+    var _ =
+        StoreCommits.commit(source.store(), new Write(KEY, Value.renewal(renewed, Value.NEVER)));
+
+    assertThat(source.store().eraser().order(KeyRange.single(KEY)).oldValues()).isZero();
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.log.Write;
 import io.varve.model.HistoryErrors;
+import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.history.Attribution;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Repeats the erasures of its {@link ErasureLedger} in a restored store, before that store serves.
@@ -30,6 +32,9 @@ public final class ErasureReplay {
   private static final int DELETES_PER_COMMIT = 1_000;
   private static final int NAMED_KEYS = 100;
 
+  /** Into how many erasures one erasure may be split. Each costs a flush and a compaction. */
+  private static final int MAX_PARTS = 100;
+
   private final LogImport target;
   private final MvccStore store;
   private final StorageService storage;
@@ -37,6 +42,7 @@ public final class ErasureReplay {
   private final List<Write> deletes = new ArrayList<>();
   private final Names absent = new Names();
   private final Names doubtful = new Names();
+  private final Names bystanders = new Names();
   private final Names tags = new Names();
   private long lastAssigned;
 
@@ -78,11 +84,17 @@ public final class ErasureReplay {
     List<KeyRange> repeated = new ArrayList<>();
     for (ErasureLedger.Known erasure : new ErasureLedger(storage).list()) {
       upTo = 0;
+      var parts = new Parts(erasure.range());
       new VersionWalk(new VersionTables(storage), erasure.range())
-          .forEach(version -> judge(erasure, version));
+          .forEach(
+              version ->
+                  parts.add(
+                      version.key(),
+                      judge(erasure, version),
+                      !version.isNewest() && !erasure.follows(version.revision())));
       commitDeletes();
       if (upTo > 0) {
-        order(erasure.range());
+        parts.end().forEach(this::order);
         repeated.add(erasure.range());
       }
     }
@@ -102,18 +114,22 @@ public final class ErasureReplay {
     doubtful.warn(
         warnings,
         "These keys may have a value that was erased: %s. Check them, and run varve erase again.");
+    bystanders.warn(
+        warnings, "These keys may have lost old versions that no erasure had removed: %s.");
     tags.warn(warnings, "These tags refuse the erased keys: %s.");
     return warnings;
   }
 
-  private void judge(ErasureLedger.Known erasure, VersionWalk.Version version) {
+  /** Returns whether the erasure has removed a version. */
+  private boolean judge(ErasureLedger.Known erasure, VersionWalk.Version version) {
     if (version.isDelete()
         || !erasure.follows(version.revision())
         || new ErasureLedger(storage).wasSpared(erasure, version)) {
-      return;
+      return false;
     }
     if (!erasure.knowsSpared() && !erasure.follows(version.successor())) {
       doubtful.add(version.key());
+      return false;
     } else if (!version.isNewest()) {
       upTo = Math.max(upTo, version.successor());
     } else {
@@ -123,6 +139,7 @@ public final class ErasureReplay {
         commitDeletes();
       }
     }
+    return true;
   }
 
   private void commitDeletes() {
@@ -162,6 +179,58 @@ public final class ErasureReplay {
 
   private long previous() {
     return store.visible().value();
+  }
+
+  /**
+   * Splits an erased range at the keys that lose nothing, but have old versions which the erasing
+   * store never had. Such versions exist in a store that an earlier restore has replaced.
+   */
+  private final class Parts {
+    private final List<KeyRange> parts = new ArrayList<>();
+    private KeyRange rest;
+    private boolean isRestErased;
+    private @Nullable Key key;
+    private boolean isKeyErased;
+    private boolean hasKeyOwnPast;
+
+    Parts(KeyRange range) {
+      rest = range;
+    }
+
+    void add(Key next, boolean isErased, boolean isOwnPast) {
+      if (!next.equals(key)) {
+        endKey();
+        key = next;
+        isKeyErased = false;
+        hasKeyOwnPast = false;
+      }
+      isKeyErased |= isErased;
+      isRestErased |= isErased;
+      hasKeyOwnPast |= isOwnPast;
+    }
+
+    private void endKey() {
+      if (key == null || !hasKeyOwnPast || isKeyErased) {
+        return;
+      }
+      if (isRestErased && parts.size() == MAX_PARTS - 1) {
+        bystanders.add(key);
+        return;
+      }
+      if (isRestErased) {
+        parts.add(new KeyRange(rest.start(), key));
+      }
+      rest = rest.after(key, false);
+      isRestErased = false;
+    }
+
+    List<KeyRange> end() {
+      endKey();
+      if (isRestErased) {
+        parts.add(rest);
+      }
+      return parts;
+    }
   }
 
   /** The first of some keys or tags, and their number. */

@@ -1,6 +1,7 @@
 package io.varve.mvcc.gc;
 
 import io.varve.model.KeyRange;
+import io.varve.model.Value;
 import io.varve.model.history.Erasure;
 import io.varve.model.history.Hold;
 import io.varve.mvcc.schema.VersionTables;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out what an erasure will remove from the flushed versions, and which holds keep a part of
@@ -20,12 +22,15 @@ public final class ErasureSurvey {
   private final long upTo;
   private final NavigableMap<Long, List<Hold>> holdsByRevision = new TreeMap<>();
   private final Map<String, Hold> affected = new TreeMap<>();
+  private final VersionTables tables;
+  private VersionWalk.@Nullable Version current;
   private long oldValues;
   private long currentValues;
 
   /** Scans a range for the versions that were superseded up to {@code upTo}. */
   public ErasureSurvey(VersionTables tables, KeyRange range, long upTo, List<Hold> holds) {
     this.upTo = upTo;
+    this.tables = tables;
     for (Hold hold : holds) {
       KeyRange shared = hold.range().intersection(range);
       if (!shared.isEmpty() && hold.exactKeys().cover(shared)) {
@@ -42,14 +47,28 @@ public final class ErasureSurvey {
       return;
     }
     if (version.successor() <= upTo) {
-      oldValues++;
+      oldValues += isRenewed(version) ? 0 : 1;
       holdsByRevision.subMap(version.revision(), version.successor()).values().stream()
           .flatMap(List::stream)
           .filter(hold -> hold.exactKeys().contains(version.key()))
           .forEach(hold -> affected.put(hold.id(), hold));
     } else if (version.revision() <= upTo) {
       currentValues++;
+      current = version;
     }
+  }
+
+  /** Whether the current version only renews this version, whose value therefore stays. */
+  private boolean isRenewed(VersionWalk.Version old) {
+    Value value =
+        current != null && current.key().equals(old.key())
+            ? VersionTables.exactly(tables.storage(), old.key(), current.revision())
+            : null;
+    if (value != null && value.isRenewal() && value.renewedRevision() <= old.revision()) {
+      return true;
+    }
+    current = null; // older versions need no lookup
+    return false;
   }
 
   /** Returns the holds that must give up the range, or the erasure would wait for them. */
