@@ -1,5 +1,6 @@
 package io.varve.cluster;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,11 +20,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
@@ -70,11 +73,7 @@ final class LinearizableReadsIT {
 
   @Test
   void areGivenOnlyByANodeThatIsCurrent() {
-    IntStream.range(0, 3).forEach(this::start);
-    await()
-        .atMost(ServerProcess.PATIENCE)
-        .until(() -> IntStream.range(0, 3).allMatch(node -> member(node).isReady()));
-    assertThat(member(0).isLeader()).isTrue();
+    startAll();
     assertThat(api(1).put("/v1/kv/x", "old").status()).isEqualTo(201);
     assertThat(api(0).put("/v1/kv/x2", "old").status()).isEqualTo(201);
     Map<String, Integer> statuses = new TreeMap<>(statuses(CALLS));
@@ -97,6 +96,41 @@ final class LinearizableReadsIT {
       assertThat(api(0).get("/v1/kv/x?consistency=local").body()).isEqualTo("old");
       assertThat(api(2).get("/v1/kv/x").body()).isEqualTo("new");
     }
+  }
+
+  private void startAll() {
+    IntStream.range(0, 3).forEach(this::start);
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .until(() -> IntStream.range(0, 3).allMatch(node -> member(node).isReady()));
+    assertThat(member(0).isLeader()).isTrue();
+  }
+
+  @Test
+  void forwardedDataCalls_getTheLeadersResponses_withoutItsHttpPort() {
+    startAll();
+    assertThat(api(1).put("/v1/kv/x", "0123456789".repeat(100_000)).status()).isEqualTo(201);
+    String transaction = api(1).post("/v1/transactions", "{}").json().get("id").asString();
+    List<Function<Api, Response>> calls =
+        List.of(
+            api -> api.txn("{\"success\":[{\"get\":{\"key\":\"x\"}}]}"),
+            api -> api.get("/v1/transactions/" + transaction + "/kv/x"),
+            api -> api.put("/v1/kv/x", "1", "If-None-Match", "*"),
+            api -> api.txn(FAILED_COMPARE));
+    List<String> expected = calls.stream().map(call -> describe(call.apply(api(0)))).toList();
+
+    requireNonNull(((WebServerApplicationContext) nodes.getFirst()).getWebServer()).stop();
+
+    assertThat(calls.stream().map(call -> describe(call.apply(api(1))))).isEqualTo(expected);
+  }
+
+  private static String describe(Response response) {
+    return response.status()
+        + " "
+        + Stream.of("Content-Type", "ETag", "Content-Security-Policy", "Cache-Control")
+            .map(response::header)
+            .toList()
+        + response.body().replaceAll("evision\":\\d+", "");
   }
 
   private void message_isForwarded_andReadOnAnotherNode() {

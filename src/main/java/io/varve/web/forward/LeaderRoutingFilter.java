@@ -220,7 +220,8 @@ public final class LeaderRoutingFilter implements ApiFilter {
       RequestForwarder.ForwardedRequest request, Member leader, HttpServletResponse response)
       throws IOException, InterruptedException {
     BooleanSupplier isLeader = () -> leader.equals(node.leader());
-    return request.canShare() && node.takesHttpCalls(leader.id())
+    boolean isShared = request.canShare() && node.takesHttpCalls(leader.id());
+    return isShared
         ? new SharedForwarding(node, request, isLeader).sendTo(leader, response)
         : request.sendTo(leader, response, isLeader);
   }

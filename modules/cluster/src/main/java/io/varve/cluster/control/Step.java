@@ -14,7 +14,6 @@ import io.varve.model.StoreErrors;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ final class Step {
 
   private final ControlSettings settings;
   private final List<Action> actions = new ArrayList<>();
-  private final Map<Action, Lane> running = new IdentityHashMap<>();
+  private final IdentityHashMap<Action, Lane> running = new IdentityHashMap<>();
   private NodeView view;
   private List<Handshake> handshakes = List.of();
   private long nowMs;

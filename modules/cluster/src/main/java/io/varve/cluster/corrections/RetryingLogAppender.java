@@ -39,7 +39,7 @@ final class RetryingLogAppender extends LogAppenderBase {
    * The delay before a commit is announced separately. In a busy cluster, the next entry follows
    * within this time and carries the commit index.
    */
-  private static final long ANNOUNCE_DELAY_MS = 5;
+  private static final long ANNOUNCE_DELAY_MS = RetainedSignal.BRIEF_MS;
 
   /**
    * The number of snapshot transfers that count as progress. A snapshot whose transfer has broken
@@ -68,7 +68,10 @@ final class RetryingLogAppender extends LogAppenderBase {
 
   RetryingLogAppender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
     super(leader, state, follower);
-    wakeUp = new RetainedSignal(follower.getName());
+    wakeUp =
+        new RetainedSignal(
+            follower.getName(),
+            () -> hasAppendEntries() || awaitedIndex.get() > follower.getCommitIndex());
   }
 
   @Override
@@ -190,7 +193,7 @@ final class RetryingLogAppender extends LogAppenderBase {
       }
       if (index != noticedIndex) {
         noticedIndex = index;
-        noticedNanos = System.nanoTime();
+        noticedNanos = wakeUp.signaledNanos();
       }
       long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - noticedNanos);
       return index <= awaitedIndex.get() ? 0 : Math.min(regularMs, ANNOUNCE_DELAY_MS - waitedMs);
@@ -213,6 +216,9 @@ final class RetryingLogAppender extends LogAppenderBase {
       AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
       if (request != null && (isIdle || request.getEntriesCount() > 0)) {
         announcedIndex = index;
+      }
+      if (request != null && request.getEntriesCount() > 0) {
+        wakeUp.expectSignals();
       }
       return request;
     }

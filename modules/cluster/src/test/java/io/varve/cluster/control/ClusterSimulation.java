@@ -52,7 +52,7 @@ final class ClusterSimulation {
   record Note(long timeMs, String actor, Object what) {
     @Override
     public String toString() {
-      return "%7d %-5s %s".formatted(timeMs, actor, what);
+      return "%7s %-5s %s".formatted(timeMs, actor, what);
     }
   }
 

@@ -9,6 +9,7 @@ import io.varve.cluster.model.RaftView.Health;
 import io.varve.cluster.model.ShutdownPhase;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,5 +107,46 @@ final class NodeControllerTest {
     assertThat(secondMinute)
         .hasSizeLessThan(30)
         .contains(Task.TRIM_LOG, Task.CHECK_LINKS, Task.RAISE_SAFE_POINT);
+  }
+
+  private void leadTwoFollowers() {
+    node.facts.add(Fact.WRITABLE);
+    node.follower(2, 0L, MemberState.FOLLOWER, ShutdownPhase.RUNNING, 9);
+    node.follower(3, 0L, MemberState.FOLLOWER, ShutdownPhase.RUNNING, 9);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RUNNING, true", "STOPPING, false"})
+  void removal_isAnnounced_andCountsNoNodeThatHasJustBegunToStop(
+      ShutdownPhase phase, boolean isRemoved) {
+    leadTwoFollowers();
+
+    node.step(new Event.Remove(1, "n3"));
+    assertThat(node.status.removing()).isEqualTo("n3~a");
+    node.reply(other -> other.with(MemberState.FOLLOWER, phase, 0, ""));
+
+    assertThat(node.actions.contains(new Action.RemoveMember(1, "n3~a"))).isEqualTo(isRemoved);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', STOPPING", "n3~a, WAITING"})
+  void stop_countsNoMemberThatIsBeingRemoved(String removing, ShutdownPhase phase) {
+    leadTwoFollowers();
+
+    node.step(new Event.Stop(1, 60_000));
+    node.reply(other -> other.with(MemberState.LEADER, ShutdownPhase.RUNNING, 0, removing));
+
+    assertThat(node.status.shutdownPhase()).isEqualTo(phase);
+  }
+
+  @Test
+  void leaderWhoseDiskHangs_abdicates_evenIfOneOfItsLinksIsCut() {
+    leadTwoFollowers();
+    node.cutLinkTo(3);
+    node.lastIndex++;
+
+    IntStream.rangeClosed(0, 30).forEach(_ -> node.tick(100));
+
+    assertThat(node.actions).contains(new Action.Abdicate(1, "n2~a"));
   }
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,14 +29,14 @@ final class RecordedBugsTest {
 
   @TempDir private Path directory;
 
-  private record Bug(String story, String className, String right, String wrong, String rule) {
+  record Bug(String story, String className, String right, String wrong, String rule) {
     @Override
     public String toString() {
       return story;
     }
   }
 
-  private static final List<Bug> BUGS =
+  static final List<Bug> BUGS =
       List.of(
           new Bug(
               "A new cluster acknowledged writes that were on one disk",
@@ -111,16 +113,13 @@ final class RecordedBugsTest {
     Path changed =
         Files.writeString(
             directory.resolve(bug.className + ".java"), source.replace(bug.right, bug.wrong));
+    var output = new StringWriter();
+    var writer = new PrintWriter(output);
     assertThat(
             ToolProvider.findFirst("javac")
                 .orElseThrow()
-                .run(
-                    System.out,
-                    System.err,
-                    "-proc:none",
-                    "-d",
-                    directory.toString(),
-                    changed.toString()))
+                .run(writer, writer, "-proc:none", "-d", directory.toString(), changed.toString()))
+        .as(output::toString)
         .isZero();
 
     var search =

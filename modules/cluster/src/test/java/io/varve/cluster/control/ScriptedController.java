@@ -1,5 +1,7 @@
 package io.varve.cluster.control;
 
+import static java.util.Objects.requireNonNull;
+
 import io.varve.cluster.control.NodeView.Fact;
 import io.varve.cluster.model.Handshake;
 import io.varve.cluster.model.Member;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +29,13 @@ final class ScriptedController {
   final EnumSet<Fact> facts = EnumSet.of(Fact.ELECTED);
   Health health = Health.RUNNING;
   long term = 1;
+  long lastIndex = 9;
   long clockOffsetMs;
 
   /** The actions of the last step. */
   List<Action> actions = List.of();
+
+  NodeStatus status = NodeStatus.of(MemberState.STARTING);
 
   private final Map<String, NodeView.Peer> peers = new TreeMap<>();
   private final Map<String, RaftView.Follower> followers = new TreeMap<>();
@@ -52,7 +58,7 @@ final class ScriptedController {
                 "a",
                 "",
                 true,
-                List.of("n1~a"),
+                List.of("n1~a", "n2~a", "n3~a"),
                 aheadMs,
                 state,
                 0,
@@ -73,6 +79,29 @@ final class ScriptedController {
     followers.put(id + "~a", new RaftView.Follower(matchIndex, 0, 0));
   }
 
+  void cutLinkTo(int number) {
+    follower(number, null, MemberState.FOLLOWER, ShutdownPhase.RUNNING, 9);
+    followers.put("n" + number + "~a", new RaftView.Follower(9, 0, 60_000));
+  }
+
+  /** Completes the survey of the last step with the handshakes of the followers, after a change. */
+  void reply(UnaryOperator<Handshake> change) {
+    Action survey =
+        actions.stream().filter(Action.Survey.class::isInstance).findAny().orElseThrow();
+    step(
+        new Event.Completed(
+            survey,
+            new Outcome.Replies(
+                peers.values().stream()
+                    .map(
+                        peer ->
+                            new Outcome.Reply(
+                                peer.member(),
+                                change.apply(requireNonNull(peer.handshake())),
+                                null))
+                    .toList())));
+  }
+
   MemberState tick(long elapsedMs) {
     nowMs += elapsedMs;
     return step(new Event.Tick());
@@ -81,6 +110,7 @@ final class ScriptedController {
   MemberState step(Event event) {
     NodeController.Result result = controller.step(event, view(), nowMs);
     actions = result.actions();
+    status = result.status();
     return result.status().state();
   }
 
@@ -106,7 +136,7 @@ final class ScriptedController {
             "n1~a",
             0,
             new RaftView.Configuration(members, null, true, Set.of()),
-            new RaftView.Log(9, 9, 9),
+            new RaftView.Log(9, 9, lastIndex),
             followers);
     return new NodeView(
         health == Health.RUNNING ? raft : RaftView.empty(health, Role.UNKNOWN),

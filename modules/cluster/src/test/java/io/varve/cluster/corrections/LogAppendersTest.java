@@ -6,6 +6,7 @@ import static io.varve.cluster.corrections.ScriptedPeers.SILENT;
 import static io.varve.cluster.corrections.ScriptedPeers.recipientOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,13 +109,27 @@ final class LogAppendersTest {
 
   @Test
   void signal_beforeTheAppenderWaits_endsOneWait() throws InterruptedException {
-    RetainedSignal wakeUp = new RetainedSignal("a");
+    RetainedSignal wakeUp = new RetainedSignal("test", () -> false);
 
     wakeUp.signal();
     wakeUp.signal();
 
     assertThat(wakeUp.await(1, TimeUnit.MILLISECONDS)).isTrue();
     assertThat(wakeUp.await(1, TimeUnit.MILLISECONDS)).isFalse();
+  }
+
+  @Test
+  void signal_thatIsNotUrgent_endsALongWait_andAnExpectedSignalNeedNotCome() throws Exception {
+    RetainedSignal wakeUp = new RetainedSignal("a", () -> false);
+    wakeUp.expectSignals();
+    assertThat(wakeUp.await(1, TimeUnit.DAYS)).isFalse();
+    var waiting = new FutureTask<>(() -> wakeUp.await(1, TimeUnit.DAYS));
+    Thread thread = Thread.startVirtualThread(waiting);
+    await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+
+    wakeUp.signal();
+
+    assertThat(waiting.get()).isTrue();
   }
 
   private static boolean hasHeardOfCommit(ScriptedNode leader, String follower, long index) {
