@@ -205,7 +205,9 @@ final class EraseIT {
       api(0).flush();
       assertThat(consumer.take().acknowledge()).isTrue();
 
-      assertThat(run(0, "erase --prefix team/ --yes").code()).isZero();
+      // A finished job has no row that the erasure could count.
+      assertThat(run(0, "erase --prefix team/ --yes").err())
+          .contains("still cleared of pruned values and finished jobs");
       assertThat(secret.filesIn(home(0))).isEmpty();
       assertThat(waiting.filesIn(home(0))).isNotEmpty();
 

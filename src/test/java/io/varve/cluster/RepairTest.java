@@ -20,7 +20,6 @@ import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
@@ -129,10 +128,9 @@ final class RepairTest {
       Revision forged = diverge(cluster, bad);
 
       awaitRepaired(bad);
-      assertThatThrownBy(
-              () -> bad.sessions().store().commitReader().commit(forged, KeyRanges.ALL, 1))
+      assertThat(bad.sessions().store().commitReader().base())
           .as("the forged commit is not in the log any more")
-          .isInstanceOf(StoreException.class);
+          .isGreaterThanOrEqualTo(forged.value());
       assertHealthy(cluster, bad);
     }
   }

@@ -103,13 +103,18 @@ public final class LeaderRoutingFilter implements ApiFilter {
     }
     Placement placement =
         SharedRequestFilter.serves(request) ? Placement.DATA_CALL : router.placementOf(request);
+    if (placement.node() != ServedBy.Node.LOCAL
+        && placement.node() != ServedBy.Node.LEADER_DIRECTLY
+        && HttpMethods.isRead(request)
+        && allowsLocalRead(request, response)) {
+      return true;
+    }
     switch (placement.node()) {
       case LOCAL -> {}
       case LOCAL_CURRENT -> awaitCurrent(startedNanos);
       case LEADER_DIRECTLY -> requireLeader(startedNanos);
       case LEADER, ANY_CURRENT -> {
-        return (HttpMethods.isRead(request) && allowsLocalRead(request, response))
-            || forwardIfNeeded(request, response, placement, startedNanos);
+        return forwardIfNeeded(request, response, placement, startedNanos);
       }
     }
     return true;

@@ -254,7 +254,9 @@ public final class NodeController {
     } else if (step.is(Fact.DISK_FULL)) {
       return Reason.DISK_FULL;
     }
-    return step.is(Fact.FLUSH_BLOCKED) ? Reason.FLUSH_BLOCKED : null;
+    // The store forgets its damage when it is reopened, so the damage must be recorded first.
+    boolean isBlocked = step.is(Fact.FLUSH_BLOCKED) && step.is(Fact.NEEDS_REPAIR);
+    return isBlocked ? Reason.FLUSH_BLOCKED : null;
   }
 
   private boolean hasFailedToLead() {

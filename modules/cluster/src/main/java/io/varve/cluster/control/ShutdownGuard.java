@@ -94,7 +94,7 @@ final class ShutdownGuard {
   }
 
   void decide(boolean hasLeader) {
-    quorum = step.raft().role() == RaftView.Role.UNKNOWN ? quorum : step.raft().quorum();
+    rememberVoters();
     if (request != null && lane.isDue(pauseMs)) {
       // A listed node that is no member may be receiving its copy of the store.
       List<Member> nodes =
@@ -148,9 +148,13 @@ final class ShutdownGuard {
     pauseMs = random.nextLong(MIN_PAUSE_MS, MAX_PAUSE_MS);
   }
 
-  /** Whether this node has no vote, is the only member, or the other nodes have a majority. */
-  private boolean isDispensable(List<Handshake> others) {
+  private void rememberVoters() {
+    quorum = step.raft().role() == RaftView.Role.UNKNOWN ? quorum : step.raft().quorum();
+  }
 
+  /** Whether the members need no vote of this node, both as it and as the leader knows them. */
+  private boolean isDispensable(List<Handshake> others) {
+    rememberVoters();
     List<String> staying =
         others.stream()
             .filter(
@@ -159,18 +163,17 @@ final class ShutdownGuard {
                         && VOTING.contains(other.state()))
             .map(Handshake::memberId)
             .toList();
-    return !quorum.voters().contains(step.memberId())
-        || quorum.voters().size() == 1
-        || (survives(quorum, removing, staying)
-            && others.stream()
-                .filter(other -> other.state() == MemberState.LEADER)
-                .allMatch(
-                    leader -> survives(Quorum.of(leader.members()), leader.removing(), staying)));
+    return survives(quorum, removing, staying)
+        && others.stream()
+            .filter(other -> other.state() == MemberState.LEADER)
+            .allMatch(leader -> survives(Quorum.of(leader.members()), leader.removing(), staying));
   }
 
-  private static boolean survives(Quorum quorum, String removed, List<String> staying) {
-    return quorum.isReached(staying::contains)
-        && quorum.without(removed).isReached(staying::contains);
+  private boolean survives(Quorum members, String removed, List<String> staying) {
+    return !members.voters().contains(step.memberId())
+        || members.voters().size() == 1
+        || (members.isReached(staying::contains)
+            && members.without(removed).isReached(staying::contains));
   }
 
   private void release() {

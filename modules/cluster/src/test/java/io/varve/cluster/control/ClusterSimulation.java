@@ -124,7 +124,8 @@ final class ClusterSimulation {
         isForming ? List.copyOf(EnumSet.range(Incident.CRASH, Incident.STOP)) : choices();
     for (int left = random.nextInt(1, 5); left > 0; left--) {
       runFor(random.nextLong(random.nextBoolean() ? 500 : 6_000));
-      SimulatedNode any = nodes.get(random.nextInt(listed.size()));
+      boolean isAimed = (isForming || isReshaped) && random.nextBoolean();
+      SimulatedNode any = isAimed ? awaitAddition() : nodes.get(random.nextInt(listed.size()));
       cause(
           possible.get(random.nextInt(possible.size())),
           random.nextInt(3) == 0 ? leader().orElse(any) : any);
@@ -134,6 +135,23 @@ final class ClusterSimulation {
       awaitWrite("writes resume while a minority is harmed");
     }
     heal(sizeBefore);
+  }
+
+  /**
+   * Runs until a node is about to become a member, which is a short moment, and returns that node.
+   */
+  private SimulatedNode awaitAddition() {
+    for (long endMs = network.nowMs + 2_000; network.nowMs < endMs; runFor(1)) {
+      for (SimulatedNode node : nodes) {
+        ModelLog.Members members = node.server.log.members;
+        if (node.server.isLeader()
+            && !members.old().isEmpty()
+            && members.current().size() > members.old().size()) {
+          return node(members.current().getLast());
+        }
+      }
+    }
+    return nodes.getFirst();
   }
 
   /** Returns a few kinds of incidents, so that each pair of kinds meets often. */
@@ -230,6 +248,9 @@ final class ClusterSimulation {
     if (!hasMembersFile) {
       rules.dismissed.add(node.member.id());
       ask(id -> new Event.Remove(id, node.member.id()));
+      if (random.nextBoolean()) {
+        ask(id -> new Event.Add(id, node.member));
+      }
       return;
     }
     listed = first((listed.size() + (random.nextBoolean() ? 2 : 4)) % 6);

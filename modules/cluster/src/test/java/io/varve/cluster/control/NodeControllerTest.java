@@ -73,7 +73,7 @@ final class NodeControllerTest {
       @Nullable String successor) {
     node.follower(2, 0L, second, phase, 9);
     node.follower(3, 0L, third, ShutdownPhase.RUNNING, 8);
-    node.facts.addAll(List.of(Fact.WRITABLE, fault));
+    node.facts.addAll(List.of(Fact.WRITABLE, Fact.NEEDS_REPAIR, fault));
 
     node.tick(0);
 
