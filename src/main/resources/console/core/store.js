@@ -42,7 +42,8 @@ export function decode(json) {
 export async function readEntry(key, revision) {
   try {
     const response = await send('GET', `/v1/entries-b64/${toBase64Url(key)}`, {query: {revision}});
-    return {...decode(await response.json()), tag: response.headers.get('ETag')};
+    // A proxy that compresses the response marks the tag as weak, and If-Match accepts no weak tag.
+    return {...decode(await response.json()), tag: response.headers.get('ETag')?.replace(/^W\//, '') ?? null};
   } catch (problem) {
     if (problem.code === 'KEY_NOT_FOUND') {
       return null;

@@ -12,6 +12,7 @@ import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.PruneJob;
 import io.varve.jobs.WriteMonitor;
+import io.varve.security.TokenReloader;
 import io.varve.storage.StorageService;
 import io.varve.store.MvccTransactionManager;
 import io.varve.store.StoreManager;
@@ -65,14 +66,20 @@ final class HealthConfiguration {
       FlushJob flush,
       PruneJob prune,
       CheckpointJob checkpoint,
+      TokenReloader tokens,
       @Nullable ClusterNode cluster,
       @Nullable ContinuousBackup backup,
       BackupProperties backupSettings) {
     Map<String, Supplier<@Nullable String>> jobErrors =
         Map.of(
-            flush.name(), () -> flush.stats().lastError(),
-            prune.name(), () -> prune.stats().lastError(),
-            checkpoint.name(), () -> checkpoint.stats().lastError());
+            flush.name(),
+            () -> flush.stats().lastError(),
+            prune.name(),
+            () -> prune.stats().lastError(),
+            checkpoint.name(),
+            () -> checkpoint.stats().lastError(),
+            "reload of the tokens",
+            tokens::lastError);
     return new NodeHealth(
         storeManager, writes, jobErrors, cluster, backup, backupSettings.logInterval());
   }

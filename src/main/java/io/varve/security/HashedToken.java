@@ -18,6 +18,14 @@ public record HashedToken(byte[] sha256, Principal owner, @Nullable Instant expi
     return expiresAt != null && !now.isBefore(expiresAt);
   }
 
+  /** Returns this token with only the rights and the lifetime that {@code other} has too. */
+  HashedToken limitedTo(HashedToken other) {
+    return new HashedToken(
+        sha256,
+        owner.limitedTo(other.owner),
+        expiresAt == null || other.isExpired(expiresAt) ? other.expiresAt : expiresAt);
+  }
+
   @Override
   public String toString() {
     return "HashedToken[" + owner + "]";

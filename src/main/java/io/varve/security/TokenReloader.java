@@ -3,10 +3,12 @@ package io.varve.security;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,8 +16,9 @@ import org.springframework.boot.context.config.ConfigDataException;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Applies tokens that are added, changed or removed in the settings while the service runs. Invalid
- * settings change nothing: the known tokens stay, and the error is logged once.
+ * Applies tokens that are added, changed or removed in the settings while the service runs. While
+ * the settings have a mistake, only the changes that take access away apply, and the error is
+ * logged once.
  */
 public final class TokenReloader implements SmartLifecycle {
   private static final Logger log = LoggerFactory.getLogger(TokenReloader.class);
@@ -28,7 +31,12 @@ public final class TokenReloader implements SmartLifecycle {
     void await() throws InterruptedException;
   }
 
-  private final Supplier<Map<String, TokenSettings>> files;
+  /**
+   * The tokens in the files. {@code check} throws if the files have a mistake outside these values.
+   */
+  public record Reading(Map<String, TokenSettings> tokens, Runnable check) {}
+
+  private final Supplier<Reading> files;
   private final TokenAuthenticator known;
   private final InstantSource clock;
   private final @Nullable Pause pause;
@@ -54,7 +62,7 @@ public final class TokenReloader implements SmartLifecycle {
    * @param pause waits before each reload; null for no reloads
    */
   public TokenReloader(
-      Supplier<Map<String, TokenSettings>> files,
+      Supplier<Reading> files,
       TokenAuthenticator known,
       AccessRules rules,
       long maxPrefixBytes,
@@ -75,6 +83,12 @@ public final class TokenReloader implements SmartLifecycle {
   /** Whether the last reload of the tokens failed. */
   public boolean isFailing() {
     return !lastError.isEmpty();
+  }
+
+  /** Why the last reload has failed, or null. */
+  public @Nullable String lastError() {
+    String error = lastError;
+    return error.isEmpty() ? null : error;
   }
 
   @Override
@@ -118,10 +132,7 @@ public final class TokenReloader implements SmartLifecycle {
 
   private void read() {
     try {
-      Map<String, TokenSettings> found = files.get();
-      if (!found.equals(current)) {
-        apply(found);
-      }
+      reload(files.get());
       if (!lastError.isEmpty()) {
         log.info("Access: the token settings are valid again.");
         lastError = "";
@@ -130,6 +141,38 @@ public final class TokenReloader implements SmartLifecycle {
       if (!Thread.currentThread().isInterrupted()) {
         fail(describe(e));
       }
+    }
+  }
+
+  private void reload(Reading found) {
+    try {
+      found.check.run();
+      if (isFailing() || !found.tokens.equals(current)) {
+        apply(found.tokens);
+      }
+    } catch (RuntimeException e) {
+      if (!found.tokens.isEmpty()) { // else the file is probably missing or half written
+        known.replace(
+            known.tokens().stream().flatMap(token -> restrict(token, found.tokens)).toList());
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Returns what remains of a token. A mistake must neither keep a caller in, nor let a caller in.
+   */
+  private Stream<HashedToken> restrict(HashedToken token, Map<String, TokenSettings> found) {
+    String name = token.owner().name();
+    TokenSettings written = found.get(name);
+    try {
+      return written == null
+          ? Stream.empty()
+          : written.toHashedTokens(name, maxPrefixBytes).stream()
+              .filter(now -> Arrays.equals(now.sha256(), token.sha256()))
+              .map(token::limitedTo);
+    } catch (SecuritySettingsException _) {
+      return written != null && written.omits(token.sha256()) ? Stream.empty() : Stream.of(token);
     }
   }
 
@@ -152,7 +195,10 @@ public final class TokenReloader implements SmartLifecycle {
   private void fail(String what) {
     failures.incrementAndGet();
     if (!what.equals(lastError)) {
-      log.error("Access: cannot reload the tokens; the previous ones stay in effect. {}", what);
+      log.error(
+          "Access: cannot reload the tokens; the previous ones stay in effect, unless they were"
+              + " removed or limited. {}",
+          what);
       lastError = what;
     }
   }

@@ -85,6 +85,17 @@ public record TokenSettings(
     return prefixes == null && writePrefixes == null ? all : all + "; some keys";
   }
 
+  /** Whether these settings, which may have a mistake elsewhere, clearly no longer list a hash. */
+  boolean omits(byte[] hash) {
+    return certificateSubject == null
+        && sha256 != null
+        && sha256.stream()
+            .allMatch(
+                text ->
+                    SHA256.matcher(text).matches()
+                        && !text.equalsIgnoreCase(HexFormat.of().formatHex(hash)));
+  }
+
   private static String setting(String name, String property) {
     return SecurityProperties.PREFIX + ".tokens." + name + "." + property;
   }

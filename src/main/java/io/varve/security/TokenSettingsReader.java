@@ -4,6 +4,7 @@ import java.util.Map;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.env.ConfigTreePropertySource;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
@@ -29,13 +30,18 @@ public final class TokenSettingsReader {
   }
 
   /**
-   * Returns the tokens that a start would find now. Throws {@link SecuritySettingsException} for an
-   * unknown access setting, and the exceptions of Spring Boot for files that it cannot read.
+   * Returns the tokens that a start would find now. Throws the exceptions of Spring Boot for files
+   * that it cannot read.
    */
-  public Map<String, TokenSettings> tokens() {
+  public TokenReloader.Reading tokens() {
     ConfigurableEnvironment read = readAgain();
-    UnknownPropertyCheck.check(read);
-    return Binder.get(read).bind(SecurityProperties.PREFIX + ".tokens", TOKENS).orElseGet(Map::of);
+    String name = SecurityProperties.PREFIX + ".tokens";
+    return new TokenReloader.Reading(
+        Binder.get(read).bind(name, TOKENS, new IgnoreErrorsBindHandler()).orElseGet(Map::of),
+        () -> {
+          UnknownPropertyCheck.check(read);
+          var _ = Binder.get(read).bind(name, TOKENS);
+        });
   }
 
   /** Rereads the files. Arguments, variables and other sources keep their initial values. */

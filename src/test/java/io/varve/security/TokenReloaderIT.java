@@ -1,9 +1,13 @@
 package io.varve.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.VarveApplication;
+import io.varve.cli.connection.ConnectionSettings;
+import io.varve.cli.connection.TlsFiles;
+import io.varve.client.VarveClient;
 import io.varve.web.Api;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +19,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -144,6 +149,46 @@ final class TokenReloaderIT {
         .containsOnlyOnce("The settings have no token.")
         .contains("the token settings are valid again")
         .doesNotContain("secret-text", sha256("one"));
+  }
+
+  @Test
+  void removal_applies_besideAMistake_andHealthIsDegraded() throws Exception {
+    Path file = temp.resolve("tokens.yml");
+    replace(file, yaml("one", "two", "three"));
+    try (var server = start("--spring.config.import=" + file)) {
+      Api api = api(server);
+
+      replace(file, yaml("one", "two") + "        prefixs: [a/]\n");
+      awaitStatus(api, "three", 401);
+      replace(file, yaml("one") + "      newcomer: text\n");
+      awaitStatus(api, "two", 401);
+
+      assertThat(api.get("/v1/status", "Authorization", "Bearer one").body())
+          .contains("DEGRADED", "The last reload of the tokens failed.");
+    }
+  }
+
+  @Test
+  void commandLine_takesUpARenewedTokenFile() throws Exception {
+    Path file = temp.resolve("tokens.yml");
+    replace(file, yaml("new").replace("admin", "reader"));
+    Path token = Files.writeString(temp.resolve("token"), "old");
+    try (var server = start("--spring.config.import=" + file);
+        VarveClient client =
+            ConnectionSettings.of(
+                    "http://127.0.0.1:" + server.getEnvironment().getProperty("local.server.port"),
+                    token,
+                    new TlsFiles(null, null, null),
+                    null,
+                    Map.of())
+                .connect(false)) {
+      assertThatThrownBy(() -> client.get("a")).hasMessageContaining("401");
+
+      replace(token, "new\n");
+      assertThat(client.get("a")).isEmpty();
+      Files.delete(token);
+      assertThat(client.get("a")).isEmpty();
+    }
   }
 
   /** As a volume has it: a link is turned to another directory. */

@@ -1,8 +1,10 @@
 package io.varve.security;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.mvcc.ManualClock;
+import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,7 +55,7 @@ final class TokenReloaderTest {
     known = new TokenAuthenticator(table.all(), clock);
     reload =
         new TokenReloader(
-            () -> files.get(),
+            () -> new TokenReloader.Reading(files.get(), () -> {}),
             known,
             new AccessRules(
                 new SecurityProperties(
@@ -140,6 +142,37 @@ final class TokenReloaderTest {
     assertThat(reload().isFailing()).isFalse();
     readOnce(() -> Map.of("app", token("", "reader")));
     assertThat(output.getAll().split("the previous ones stay in effect", -1)).hasSize(3);
+  }
+
+  @Test
+  void mistake_keepsNoCallerIn_andLetsNoneIn() {
+    TokenSettings typo = token("1".repeat(64), "write");
+    Map<String, TokenSettings> valid =
+        Map.of("app", token(PASSWORD_HASH, "writer"), "leaver", token(TEST_HASH, "admin"));
+    readOnce(() -> valid);
+
+    readOnce(
+        () ->
+            Map.of(
+                "app",
+                token(PASSWORD_HASH, "admin"),
+                "newcomer",
+                token(TEST_HASH, "admin"),
+                "typo",
+                typo));
+
+    assertThat(owner("test")).isNull();
+    assertThat(Action.values()).noneMatch(requireNonNull(owner("password"))::allowsSome);
+    readOnce(() -> valid);
+    assertThat(owner("test")).hasToString("leaver");
+  }
+
+  @Test
+  void leakedToken_ends_evenIfItsEntryHasAMistake() {
+    readOnce(() -> Map.of("app", token(TEST_HASH, "write")));
+
+    assertThat(owner("password")).isNull();
+    assertThat(owner("test")).isNull();
   }
 
   @Test

@@ -91,6 +91,14 @@ public final class Principal {
             .allMatch(action -> other.of(action).ranges().stream().allMatch(of(action)::cover));
   }
 
+  /** Returns this caller with only the permissions that {@code other} has too. */
+  public Principal limitedTo(Principal other) {
+    var limited = new Principal(id, name, List.of());
+    allowed.forEach(
+        (action, keys) -> limited.allowed.put(action, keys.intersection(other.of(action))));
+    return limited;
+  }
+
   @Override
   public String toString() {
     return name;

@@ -29,8 +29,8 @@ final class ConsoleResourceConfiguration implements WebMvcConfigurer {
   @Override
   public void addViewControllers(ViewControllerRegistry registry) {
     for (String path : List.of("/", "/console")) {
-      // With a status, the location stays relative, which is right behind a proxy that ends TLS.
-      registry.addRedirectViewController(path, "/console/").setStatusCode(HttpStatus.FOUND);
+      // With a status, the location stays relative, so a proxy may end TLS or strip a path.
+      registry.addRedirectViewController(path, "console/").setStatusCode(HttpStatus.FOUND);
     }
     registry.addViewController("/console/").setViewName("forward:/console/index.html");
   }

@@ -134,7 +134,7 @@ final class TokenAuthenticationIT {
   void root_leadsToTheConsoleWithoutAToken() {
     var response = api.get("/");
     assertThat(response.status()).isEqualTo(302);
-    assertThat(response.header("Location")).isEqualTo("/console/");
+    assertThat(response.header("Location")).isEqualTo("console/");
   }
 
   @ParameterizedTest

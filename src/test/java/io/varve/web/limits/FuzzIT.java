@@ -174,7 +174,7 @@ final class FuzzIT {
   private static void check(FuzzRequest request, RawMessage response) throws IOException {
     int status = response.status();
     if (status == 302) {
-      assertThat(response.header("Location")).as("%s", response).startsWith("/console/");
+      assertThat(response.header("Location")).as("%s", response).startsWith("console/");
       return;
     }
     assertThat(status)

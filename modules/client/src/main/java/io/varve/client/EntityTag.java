@@ -19,7 +19,14 @@ final class EntityTag {
 
   /** Returns the revision in a tag; 0 if there is none, as in the tag of an uncommitted write. */
   static long revisionOf(String etag) {
-    Matcher matcher = REVISION.matcher(etag);
+    Matcher matcher = REVISION.matcher(strong(etag));
     return matcher.matches() ? Long.parseLong(matcher.group(1)) : 0;
+  }
+
+  /**
+   * Returns a tag as the server has sent it. A proxy that compresses responses marks it as weak.
+   */
+  static String strong(String etag) {
+    return etag.startsWith("W/") ? etag.substring(2) : etag;
   }
 }

@@ -698,7 +698,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     Response response = transport.send(call.expecting(Problem.PRECONDITION_FAILED));
     return response.isSuccess()
         ? new Conditional.Applied<>(result.apply(response))
-        : new Conditional.Refused<>(response.header("ETag").orElse(null));
+        : new Conditional.Refused<>(response.header("ETag").map(EntityTag::strong).orElse(null));
   }
 
   /** Configures and builds a {@link VarveClient}. A builder is not thread-safe. */

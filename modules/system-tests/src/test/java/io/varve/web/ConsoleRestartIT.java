@@ -2,6 +2,7 @@ package io.varve.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.Nginx;
 import io.varve.ServerProcess;
 import io.varve.testing.FreePorts;
 import java.nio.file.Path;
@@ -61,6 +62,34 @@ final class ConsoleRestartIT {
         ServerProcess server = ServerProcess.start(directory, "node", List.of(), oneOfThree)) {
       browser.openConsole(server.port(), "");
       browser.awaitText("The cluster takes no writes");
+    }
+  }
+
+  @Test
+  void value_isSaved_behindAProxyThatCompressesAndStripsAPath(@TempDir Path directory)
+      throws Exception {
+    int port = FreePorts.find(1).getFirst();
+    String site =
+"""
+server {
+  listen 127.0.0.1:%s;
+  gzip on;
+  gzip_types application/json;
+  location /varve/ { proxy_pass http://127.0.0.1:%s/; }
+}
+""";
+    try (ServerProcess server = ServerProcess.start(directory, "server", List.of());
+        var _ = Nginx.start(directory, port, site.formatted(port, server.port()));
+        Browser browser = Browser.start()) {
+      server.api().put("/v1/kv/flag", "before");
+      browser.open("http://127.0.0.1:" + port + "/varve/#keys?key=flag");
+
+      browser.click("Edit");
+      browser.type("after");
+      browser.click("Save");
+
+      browser.awaitText("Saved.");
+      assertThat(server.api().get("/v1/kv/flag").body()).isEqualTo("after");
     }
   }
 

@@ -1,5 +1,7 @@
 package io.varve.cli.connection;
 
+import static java.util.Objects.requireNonNull;
+
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
 import io.varve.client.VarveClient;
@@ -12,6 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -22,9 +26,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param urls the address, or those of several nodes of a cluster; never empty
  * @param token the bearer token to send, or null
+ * @param tokenFile the file that the token came from, or null
  * @param tls the files for a URL with https
  */
-public record ConnectionSettings(List<URI> urls, @Nullable String token, TlsFiles tls) {
+public record ConnectionSettings(
+    List<URI> urls, @Nullable String token, @Nullable Path tokenFile, TlsFiles tls) {
   private static final String DEFAULT_URL = "http://localhost:8080";
   private static final String DEFAULT_PROFILE = "default";
   private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
@@ -64,6 +70,7 @@ public record ConnectionSettings(List<URI> urls, @Nullable String token, TlsFile
         new ConnectionSettings(
             parse(address == null ? saved.getOrDefault("url", DEFAULT_URL) : address),
             file == null ? token : read(file),
+            file,
             tlsOptions
                 .or(tlsFiles(variables, "VARVE_CACERT", "VARVE_CERT", "VARVE_KEY"))
                 .or(tlsFiles(saved, "cacert", "cert", "key")));
@@ -86,7 +93,30 @@ public record ConnectionSettings(List<URI> urls, @Nullable String token, TlsFile
     if (context != null) {
       builder.sslContext(context);
     }
-    return (token == null ? builder : builder.token(token)).discoverNodes(discoversNodes).build();
+    return (token == null ? builder : builder.token(renewed(token)))
+        .discoverNodes(discoversNodes)
+        .build();
+  }
+
+  /**
+   * Returns the token that the file has at each call, or its last token while it is being replaced.
+   */
+  private Supplier<String> renewed(String first) {
+    var last = new AtomicReference<>(first);
+    return () -> {
+      try { // A pipe can be read only once.
+        String now =
+            tokenFile != null && Files.isRegularFile(tokenFile)
+                ? Files.readString(tokenFile).strip()
+                : "";
+        if (TOKEN.matcher(now).matches()) {
+          last.set(now);
+        }
+      } catch (IOException _) {
+        // The next call reads the file again.
+      }
+      return requireNonNull(last.get());
+    };
   }
 
   /** Returns the context of the TLS files, or null if the JDK's default applies. */
