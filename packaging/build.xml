@@ -15,6 +15,7 @@
   <property name="codemirror" value="codemirror-${codemirror.version}.jar"/>
   <property name="lit-html" value="lit-html-${lit-html.version}.jar"/>
   <basename property="swagger-ui" file="${org.webjars:swagger-ui:jar}"/>
+  <basename property="validator" file="${org.hibernate.validator:hibernate-validator:jar}"/>
 
   <!-- A zip file has local times. Ant reads this format as a local time, so it writes the same time in every zone. -->
   <loadresource property="zip.time">
@@ -22,7 +23,7 @@
     <filterchain><replaceregex pattern="(\d+)-(\d+)-(\d+)T.*" replace="\2/\3/\1 12:00 AM"/></filterchain>
   </loadresource>
 
-  <target name="all" depends="clean, rocksdb, codemirror, lit-html, swagger-ui, index, jar, archive">
+  <target name="all" depends="clean, rocksdb, codemirror, lit-html, swagger-ui, validator, index, jar, archive">
     <delete dir="${work}"/>
   </target>
 
@@ -87,6 +88,14 @@
     </zip>
   </target>
 
+  <!-- The annotations of Hibernate Validator, which springdoc looks for. The validator itself is never started. -->
+  <target name="validator">
+    <zip destfile="${work}/${validator}" zip64Mode="never" modificationtime="${zip.time}">
+      <zipfileset src="${org.hibernate.validator:hibernate-validator:jar}"
+                  includes="META-INF/* META-INF/maven/ org/hibernate/validator/constraints/"/>
+    </zip>
+  </target>
+
   <!-- CodeMirror with the files that console/ui/editor.js loads, a seventh of its size. -->
   <target name="codemirror">
     <zip destfile="${home}/lib/${codemirror}" zip64Mode="never" modificationtime="${zip.time}">
@@ -125,7 +134,7 @@
   </target>
 
   <!--
-    The repackaged jar with the four smaller libraries and the index. `java -jar` follows the order of the entries, so
+    The repackaged jar with the five smaller libraries and the index. `java -jar` follows the order of the entries, so
     varve-cluster is the first library here too. Spring Boot reads nested jars in place, so they are not compressed.
   -->
   <target name="jar">
@@ -135,9 +144,10 @@
       <zipfileset src="${repackaged}" includes="BOOT-INF/lib/varve-cluster-*"/>
       <zipfileset src="${repackaged}"
                   excludes="META-INF/MANIFEST.MF BOOT-INF/classpath.idx BOOT-INF/lib/varve-cluster-*
-                            **/${rocksdb} **/${codemirror} **/${lit-html} **/${swagger-ui}"/>
+                            **/${rocksdb} **/${codemirror} **/${lit-html} **/${swagger-ui} **/${validator}"/>
       <zipfileset file="${index}" prefix="BOOT-INF"/>
       <zipfileset file="${work}/${swagger-ui}" prefix="BOOT-INF/lib"/>
+      <zipfileset file="${work}/${validator}" prefix="BOOT-INF/lib"/>
       <zipfileset file="${work}/${rocksdb}" prefix="BOOT-INF/lib"/>
       <zipfileset file="${home}/lib/${codemirror}" prefix="BOOT-INF/lib"/>
       <zipfileset file="${home}/lib/${lit-html}" prefix="BOOT-INF/lib"/>
