@@ -8,7 +8,10 @@ import io.varve.ServerProcess;
 import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,6 +55,7 @@ final class AdminClusterIT {
         assertThat(comparison.verdicts()).isEqualTo(Map.of("n1", "AGREES", "n2", "AGREES"));
         assertThat(comparison.ok()).isTrue();
         assertFollowerPrunesOnlyByOrder(client, ofFirst, second.api());
+        assertFollowerEndsTheWaitOfAClientThatLeft(URI.create("http://" + n2.http()).getPort());
         ofFirst.admin().transferLeadership("n2");
       }
       VarveAdmin admin = client.admin();
@@ -77,6 +81,29 @@ final class AdminClusterIT {
       await()
           .atMost(ServerProcess.PATIENCE)
           .untilAsserted(() -> assertThat(admin.cluster().members()).containsExactly(n2));
+    }
+  }
+
+  private static void assertFollowerEndsTheWaitOfAClientThatLeft(int port) throws IOException {
+    String claim = "{\"queue\":\"empty\",\"lease\":\"PT1M\",\"maxWait\":\"PT20S\"}";
+    String head =
+        "POST /v1/queues/claim HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n";
+    for (String rest :
+        List.of(
+            "Content-Length: %s\r\n\r\n%s",
+            "Transfer-Encoding: chunked\r\n\r\n%x\r\n%s\r\n0\r\n\r\n")) {
+      try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        socket
+            .getOutputStream()
+            .write(
+                (head + rest.formatted(claim.length(), claim)).getBytes(StandardCharsets.US_ASCII));
+        socket.shutdownOutput();
+
+        assertThat(socket.getInputStream())
+            .asString(StandardCharsets.US_ASCII)
+            .as("a wait that ran out would have the status 200")
+            .startsWith("HTTP/1.1 408");
+      }
     }
   }
 

@@ -2,7 +2,6 @@ package io.varve.web.coordination;
 
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreErrors;
 import io.varve.security.access.Action;
@@ -144,8 +143,7 @@ final class CoordinationCalls implements ApplicationListener<ContextClosedEvent>
       throw StoreErrors.shuttingDown();
     }
     if (ClientDisconnectValve.isClosedByClient(request)) {
-      throw StoreErrors.of(
-          ErrorCode.REQUEST_TIMEOUT, "The client has closed its connection during the wait.");
+      throw ClientDisconnectValve.closedDuringWait();
     }
   }
 

@@ -23,8 +23,15 @@ final class ForwardedRequestBody extends ArrayInputStream {
 
   private volatile long lastReadNanos = System.nanoTime();
 
+  private volatile boolean isAtEnd;
+
   ForwardedRequestBody(InputStream body) {
     this.body = body;
+  }
+
+  /** Whether the whole body has been read, so that no other thread uses the connection. */
+  boolean isAtEnd() {
+    return isAtEnd;
   }
 
   @Override
@@ -35,7 +42,9 @@ final class ForwardedRequestBody extends ArrayInputStream {
         throw new IOException(
             "Cannot read the body of a forwarded request that has already ended.");
       }
-      return body.read(target, offset, length);
+      int count = body.read(target, offset, length);
+      isAtEnd = count < 0;
+      return count;
     } finally {
       lastReadNanos = System.nanoTime();
       reading.unlock();

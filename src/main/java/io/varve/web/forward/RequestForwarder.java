@@ -239,6 +239,13 @@ final class RequestForwarder {
       return HttpMethods.isRead(request);
     }
 
+    /** Whether the client has left during a wait. The leader must not give it a lock or a job. */
+    boolean isAbandoned() {
+      return forwarding == Forwarding.WAITING
+          && (streamedBody == null || streamedBody.isAtEnd())
+          && ClientDisconnectValve.isClosedByClient(request);
+    }
+
     /** Whether the leader can serve the request without a web server. */
     boolean canShare() {
       return forwarding == Forwarding.SHARED
@@ -323,8 +330,11 @@ final class RequestForwarder {
       upstream =
           await(
               client.sendAsync(copy(request, sent, to), _ -> new ForwardedResponse()),
-              () -> isLeader.getAsBoolean() && !forwarded.isOverdue());
+              () -> isLeader.getAsBoolean() && !forwarded.isOverdue() && !forwarded.isAbandoned());
     } catch (IOException e) {
+      if (forwarded.isAbandoned()) {
+        throw ClientDisconnectValve.closedDuringWait();
+      }
       forwarded.obstacle = obstacle(e, sent, forwarded.isReplayable);
       if (forwarded.obstacle != null || (HttpMethods.isRead(request) && forwarded.isReplayable)) {
         return false;

@@ -1,5 +1,8 @@
 package io.varve.web.tomcat;
 
+import io.varve.model.ErrorCode;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
 import java.io.IOException;
@@ -36,6 +39,12 @@ public final class ClientDisconnectValve extends ValveBase {
     // pipelined request once.
     org.apache.coyote.Request received = received(request);
     return received != null && hasInput(received) && hasInput(received);
+  }
+
+  /** Returns the error that ends the wait of a request whose client has closed the connection. */
+  public static StoreException closedDuringWait() {
+    return StoreErrors.of(
+        ErrorCode.REQUEST_TIMEOUT, "The client has closed its connection during the wait.");
   }
 
   /** Returns the request as Tomcat has received it; null for a call of a shared request. */

@@ -185,16 +185,7 @@ final class NodeWorker {
   }
 
   private Outcome inspect(Member member) {
-    Outcome.Reply reply = ask(member);
-    Handshake handshake = reply.handshake();
-    if (handshake == null) {
-      throw cannotJoin(
-          member,
-          "cannot reach node %s (%s). Start it, or check its address"
-              .formatted(member.describe(), reply.problem()));
-    } else if (reply.problem() != null) {
-      throw cannotJoin(member, reply.problem());
-    }
+    Handshake handshake = handshakeToJoin(member);
     handshake.requireReads(storeFormat());
     RaftPeer peer = member.toPeer(handshake.memberId());
     if (!peer.getId().equals(node.id()) && node.addresses().update(peer)) {
@@ -214,6 +205,18 @@ final class NodeWorker {
   }
 
   private void add(long term, Outcome.Candidate candidate) {
+    Handshake handshake = handshakeToJoin(candidate.node());
+    parts
+        .failover()
+        .whileJoining(
+            handshake.storeFormat(),
+            () -> {
+              handshake.requireReads(storeFormat()); // the store may have been converted by now
+              addToRaft(term, candidate);
+            });
+  }
+
+  private void addToRaft(long term, Outcome.Candidate candidate) {
     List<RaftPeer> members = new ArrayList<>(node.members());
     members.add(node.peerOf(candidate.node(), candidate.memberId(), storeFormat()));
     try {
@@ -225,6 +228,20 @@ final class NodeWorker {
     requireTerm(term); // another leader may have changed the members during the flush
     node.setMembers(members);
     log.info("Added node {} to the cluster", candidate.node().describe());
+  }
+
+  private Handshake handshakeToJoin(Member member) {
+    Outcome.Reply reply = ask(member);
+    Handshake handshake = reply.handshake();
+    if (handshake == null) {
+      throw cannotJoin(
+          member,
+          "cannot reach node %s (%s). Start it, or check its address"
+              .formatted(member.describe(), reply.problem()));
+    } else if (reply.problem() != null) {
+      throw cannotJoin(member, reply.problem());
+    }
+    return handshake;
   }
 
   private static StoreException cannotJoin(Member member, String why) {

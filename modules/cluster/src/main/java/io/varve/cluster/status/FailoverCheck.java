@@ -11,6 +11,7 @@ import io.varve.cluster.model.Quorum;
 import io.varve.cluster.model.ShutdownPhase;
 import io.varve.cluster.peer.PeerRegistry;
 import io.varve.cluster.replica.MemberReports;
+import io.varve.mvcc.schema.StoreFormat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -52,6 +53,9 @@ public final class FailoverCheck implements MemberReports {
 
   /** The broken links from this node, as in {@link Handshake#linkProblems}. */
   private volatile Map<String, String> linkProblems = Map.of();
+
+  /** The newest format that the node reads which this leader is adding. */
+  private volatile int formatOfJoiningNode = StoreFormat.NEWEST;
 
   public FailoverCheck(
       String nodeId, ClusterMonitor monitor, PeerRegistry peers, Supplier<NodeProfile> profile) {
@@ -166,11 +170,22 @@ public final class FailoverCheck implements MemberReports {
     return profiles;
   }
 
+  /** Runs the addition of a node. Meanwhile, the store keeps to the formats that the node reads. */
+  public void whileJoining(int formatOfNode, Runnable addition) {
+    formatOfJoiningNode = formatOfNode;
+    try {
+      addition.run();
+    } finally {
+      formatOfJoiningNode = StoreFormat.NEWEST;
+    }
+  }
+
   @Override
   public boolean allMembersRead(int format) {
     long others =
         peers.handshakes().stream().filter(other -> other.storeFormat() >= format).count();
-    return !monitor.isForming()
+    return format <= formatOfJoiningNode
+        && !monitor.isForming()
         && others + 1 == monitor.status().members().size()
         && others == peers.profiles().size();
   }
