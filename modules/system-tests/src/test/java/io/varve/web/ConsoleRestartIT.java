@@ -69,17 +69,8 @@ final class ConsoleRestartIT {
   void value_isSaved_behindAProxyThatCompressesAndStripsAPath(@TempDir Path directory)
       throws Exception {
     int port = FreePorts.find(1).getFirst();
-    String site =
-"""
-server {
-  listen 127.0.0.1:%s;
-  gzip on;
-  gzip_types application/json;
-  location /varve/ { proxy_pass http://127.0.0.1:%s/; }
-}
-""";
     try (ServerProcess server = ServerProcess.start(directory, "server", List.of());
-        var _ = Nginx.start(directory, port, site.formatted(port, server.port()));
+        var _ = Nginx.start(directory, port, siteUnderAPath(port, server.port()));
         Browser browser = Browser.start()) {
       server.api().put("/v1/kv/flag", "before");
       browser.open("http://127.0.0.1:" + port + "/varve/#keys?key=flag");
@@ -91,6 +82,19 @@ server {
       browser.awaitText("Saved.");
       assertThat(server.api().get("/v1/kv/flag").body()).isEqualTo("after");
     }
+  }
+
+  private static String siteUnderAPath(int port, int serverPort) {
+    return
+"""
+server {
+  listen 127.0.0.1:%s;
+  gzip on;
+  gzip_types application/json;
+  location /varve/ { proxy_pass http://127.0.0.1:%s/; }
+}
+"""
+        .formatted(port, serverPort);
   }
 
   private static void assertTimelineHasOnlyCommits(Browser browser, long before, long after) {
