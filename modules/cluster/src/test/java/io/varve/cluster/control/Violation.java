@@ -1,6 +1,5 @@
 package io.varve.cluster.control;
 
-
 /** A rule that a simulated cluster has broken. */
 final class Violation extends AssertionError {
   private static final long serialVersionUID = 1;
