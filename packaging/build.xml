@@ -15,6 +15,7 @@
   <property name="codemirror" value="codemirror-${codemirror.version}.jar"/>
   <property name="lit-html" value="lit-html-${lit-html.version}.jar"/>
   <basename property="swagger-ui" file="${org.webjars:swagger-ui:jar}"/>
+  <basename property="bouncy-castle" file="${org.bouncycastle:bcprov-jdk18on:jar}"/>
   <basename property="validator" file="${org.hibernate.validator:hibernate-validator:jar}"/>
 
   <!-- A zip file has local times. Ant reads this format as a local time, so it writes the same time in every zone. -->
@@ -23,7 +24,7 @@
     <filterchain><replaceregex pattern="(\d+)-(\d+)-(\d+)T.*" replace="\2/\3/\1 12:00 AM"/></filterchain>
   </loadresource>
 
-  <target name="all" depends="clean, rocksdb, codemirror, lit-html, swagger-ui, validator, index, jar, archive">
+  <target name="all" depends="clean, rocksdb, codemirror, lit-html, swagger-ui, validator, bouncy-castle, index, jar, archive">
     <delete dir="${work}"/>
   </target>
 
@@ -96,6 +97,14 @@
     </zip>
   </target>
 
+  <!-- The digests and curves of Bouncy Castle, without its JCA provider and the signature that only a provider needs. -->
+  <target name="bouncy-castle">
+    <zip destfile="${work}/${bouncy-castle}" zip64Mode="never" modificationtime="${zip.time}">
+      <zipfileset src="${org.bouncycastle:bcprov-jdk18on:jar}"
+                  excludes="**/pqc/ **/jcajce/ **/jce/ META-INF/services/ META-INF/BC*"/>
+    </zip>
+  </target>
+
   <!-- CodeMirror with the files that console/ui/editor.js loads, a seventh of its size. -->
   <target name="codemirror">
     <zip destfile="${home}/lib/${codemirror}" zip64Mode="never" modificationtime="${zip.time}">
@@ -134,7 +143,7 @@
   </target>
 
   <!--
-    The repackaged jar with the five smaller libraries and the index. `java -jar` follows the order of the entries, so
+    The repackaged jar with the six smaller libraries and the index. `java -jar` follows the order of the entries, so
     varve-cluster is the first library here too. Spring Boot reads nested jars in place, so they are not compressed.
   -->
   <target name="jar">
@@ -144,9 +153,10 @@
       <zipfileset src="${repackaged}" includes="BOOT-INF/lib/varve-cluster-*"/>
       <zipfileset src="${repackaged}"
                   excludes="META-INF/MANIFEST.MF BOOT-INF/classpath.idx BOOT-INF/lib/varve-cluster-*
-                            **/${rocksdb} **/${codemirror} **/${lit-html} **/${swagger-ui} **/${validator}"/>
+                            **/${rocksdb} **/${codemirror} **/${lit-html} **/${swagger-ui} **/${validator} **/${bouncy-castle}"/>
       <zipfileset file="${index}" prefix="BOOT-INF"/>
       <zipfileset file="${work}/${swagger-ui}" prefix="BOOT-INF/lib"/>
+      <zipfileset file="${work}/${bouncy-castle}" prefix="BOOT-INF/lib"/>
       <zipfileset file="${work}/${validator}" prefix="BOOT-INF/lib"/>
       <zipfileset file="${work}/${rocksdb}" prefix="BOOT-INF/lib"/>
       <zipfileset file="${home}/lib/${codemirror}" prefix="BOOT-INF/lib"/>

@@ -33,8 +33,8 @@ image:
 imagePullSecrets: []
 
 security:
-  # -- With `token`, every request except health checks needs a configured token. With `jwt`, these requests need a token
-  # that an OAuth 2 server has signed. With `none`, every client that reaches the Service can read and write everything.
+  # -- With `token`, every request except health checks needs a configured token, or a JWT of a configured issuer.
+  # With `jwt`, only JWTs are accepted. With `none`, every client that reaches the Service can read and write everything.
   mode: token
   # -- Confirms that anonymous access is intended. Mode `none` is refused without this confirmation.
   allowAnonymous: false
@@ -47,7 +47,12 @@ security:
   # `sha256` (a list of hashes during a rotation) or in `existingSecret`; otherwise the chart generates the token. With
   # `certificateSubject`, a client certificate also identifies the caller, and the hash is optional.
   tokens: {}
-  # Applies in mode jwt. An empty value selects the server's default.
+  # -- Rights of people and other owners of JWTs, by name. Each grant has `groups`, `subjects` or `emails`, and `roles`,
+  # `prefixes` and `writePrefixes` as a token does. `issuer` optionally names one of `issuers`.
+  grants: {}
+  # -- Key prefixes whose values the console and the command line hide until they are asked to reveal them.
+  secretPrefixes: []
+  # Applies unless the mode is none. An empty value selects the server's default.
   jwt:
     # -- URI of the issuer, exactly as it appears in the tokens. The server finds the signing keys through this URI, unless
     # `jwkSetUri` or `publicKeyLocation` is set.
@@ -60,21 +65,11 @@ security:
     audiences: []
     # -- Accepted signature algorithms.
     algorithms: []
-    # -- Claim that identifies the caller.
-    principalClaim: ""
-    # -- Claim that contains the roles. Use dots to name a nested claim.
-    rolesClaim: ""
-    # -- Prefix of Varve's roles in the roles claim, such as `varve-`.
-    rolesPrefix: ""
-    # -- Claim with the key prefixes that a reader or a writer may access.
-    prefixesClaim: ""
-    # -- Claim with the key prefixes that a writer may write, if the writer may write fewer keys than it may read.
-    writePrefixesClaim: ""
-    # -- If true, a token without the prefixes claim cannot access any key. If false, such a token can access all keys.
-    prefixesRequired: true
-    # -- Largest accepted difference between the clocks of the issuer and the server.
-    clockSkew: ""
-  # -- In mode `jwt`, additional issuers by name. Each issuer takes the same values as `security.jwt`. With additional
+    # -- Claim that contains the groups. Use dots to name a nested claim.
+    groupsClaim: ""
+    # -- Id of the public OpenID Connect client with which people sign in. The id is also an accepted audience.
+    clientId: ""
+  # -- Additional issuers by name. Each issuer takes the same values as `security.jwt`. With additional
   # issuers, every issuer needs an `issuerUri`.
   issuers: {}
   testTokenSecret:
@@ -245,6 +240,9 @@ backup:
   keepAge: ""
   # -- How much of the commit log each pod keeps while the bucket is unreachable, such as `2GB`.
   maxLogBytes: ""
+  # -- File with the keys that encrypt backups, such as `/etc/varve-backup/keyset.json`. Mount its Secret with `extraVolumes`.
+  # Also used by `restore`.
+  keysetFile: ""
 restore:
   # -- Backup from which a new release starts, such as `s3://bucket/path/STORE_ID`. An existing store is never replaced. See
   # "Start from a backup".
@@ -414,7 +412,7 @@ networkPolicy:
   # -- Peers that run the S3 server and, if `backup.existingSecret` is empty, the token service that issues the credentials.
   # If empty, the pods may connect to any address on the ports of these services.
   backup: []
-  # -- In mode `jwt`, peers that run the OAuth 2 server. If empty, the pods may connect to any address on the port in the
+  # -- Peers that run the OAuth 2 server. If empty, the pods may connect to any address on the port in the
   # issuer's URI.
   issuer: []
   # -- Additional rules for incoming connections.

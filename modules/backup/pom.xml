@@ -39,6 +39,11 @@
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-lang3</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.google.crypto.tink</groupId>
+      <artifactId>tink</artifactId>
+      <version>1.24.0</version>
+    </dependency>
     <!-- For continuous backup. Only its synchronous HTTP client is used. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

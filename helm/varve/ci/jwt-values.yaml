@@ -7,13 +7,15 @@ security:
       - varve
     algorithms:
       - ES256
-    principalClaim: client_id
-    rolesClaim: realm_access.roles
-    rolesPrefix: varve-
-    prefixesClaim: store_prefixes
-    writePrefixesClaim: store_write_prefixes
-    prefixesRequired: false
-    clockSkew: 10s
+    groupsClaim: realm_access.roles
+    clientId: varve-console
+  grants:
+    pay:
+      groups: [payments]
+      roles: [writer]
+      prefixes: [pay/, shared/]
+      writePrefixes: [pay/]
+  secretPrefixes: [pay/secrets/]
   testTokenSecret:
     name: varve-client
 metrics:

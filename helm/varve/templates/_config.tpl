@@ -46,21 +46,21 @@ commit log and for a compaction, which writes files anew before it deletes the o
 {{- end -}}
 {{- end -}}
 
+{{/* Not empty if the values below `security` ask for JWTs. */}}
+{{- define "varve.hasIssuer" -}}
+{{- if and (ne .mode "none") (or (eq .mode "jwt") .jwt.issuerUri .jwt.publicKeyLocation .grants .issuers) }}true{{ end -}}
+{{- end -}}
+
 {{- define "varve.config.issuer" }}
 {{- include "varve.setting" (dict "name" "issuer-uri" "value" .issuerUri) }}
 {{- include "varve.setting" (dict "name" "jwk-set-uri" "value" .jwkSetUri) }}
 {{- include "varve.setting" (dict "name" "public-key-location" "value" .publicKeyLocation) }}
-audiences: {{ toJson .audiences }}
+audiences: {{ toJson (default list .audiences) }}
 {{- with .algorithms }}
 algorithms: {{ toJson . }}
 {{- end }}
-{{- include "varve.setting" (dict "name" "principal-claim" "value" .principalClaim) }}
-{{- include "varve.setting" (dict "name" "roles-claim" "value" .rolesClaim) }}
-{{- include "varve.setting" (dict "name" "roles-prefix" "value" .rolesPrefix) }}
-{{- include "varve.setting" (dict "name" "prefixes-claim" "value" .prefixesClaim) }}
-{{- include "varve.setting" (dict "name" "write-prefixes-claim" "value" .writePrefixesClaim) }}
-prefixes-required: {{ dig "prefixesRequired" true . }}
-{{- include "varve.setting" (dict "name" "clock-skew" "value" .clockSkew) }}
+{{- include "varve.setting" (dict "name" "groups-claim" "value" .groupsClaim) }}
+{{- include "varve.setting" (dict "name" "client-id" "value" .clientId) }}
 {{- end -}}
 
 {{- define "varve.config.varve" -}}
@@ -76,7 +76,14 @@ security:
     - {{ quote . }}
     {{- end }}
     {{- end }}
-  {{- else if eq .Values.security.mode "jwt" }}
+  {{- end }}
+  {{- with .Values.security.secretPrefixes }}
+  secret-prefixes: {{ toJson . }}
+  {{- end }}
+  {{- if include "varve.hasIssuer" .Values.security }}
+  {{- with .Values.security.grants }}
+  grants: {{ toJson . }}
+  {{- end }}
   jwt:
     {{- include "varve.config.issuer" .Values.security.jwt | indent 4 }}
   {{- with .Values.security.issuers }}
@@ -86,7 +93,8 @@ security:
       {{- include "varve.config.issuer" $issuer | indent 6 }}
     {{- end }}
   {{- end }}
-  {{- else }}
+  {{- end }}
+  {{- if eq .Values.security.mode "token" }}
   {{- with .Values.tls.clients.nodeSubject }}
   forwarders:
     nodes: {{ toJson . }}
@@ -153,6 +161,7 @@ backup:
   {{- include "varve.setting" (dict "name" "log-interval" "value" .Values.backup.logInterval) | indent 2 }}
   {{- include "varve.setting" (dict "name" "keep-age" "value" .Values.backup.keepAge) | indent 2 }}
   {{- include "varve.setting" (dict "name" "max-log-bytes" "value" .Values.backup.maxLogBytes) | indent 2 }}
+  {{- include "varve.setting" (dict "name" "keyset-file" "value" .Values.backup.keysetFile) | indent 2 }}
 {{- with .Values.restore }}
 {{- if .from }}
 restore: {{ toJson .from }}

@@ -45,13 +45,17 @@
 {{- $mode := .Values.security.mode -}}
 {{- if eq $mode "token" -}}
 {{- include "varve.validate.tokens" .Values.security -}}
-{{- else if eq $mode "jwt" -}}
+{{- end -}}
+{{- if include "varve.hasIssuer" .Values.security -}}
 {{- include "varve.validate.jwt" .Values.security -}}
-{{- else if not .Values.security.allowAnonymous -}}
+{{- else if and (eq $mode "none") (not .Values.security.allowAnonymous) -}}
 {{- fail "\n\nWith security.mode=none every client that reaches the Service can read and write everything. The server refuses to\nstart unless you confirm that. Either\n\n  1. use tokens: --set security.mode=token,\n  2. or confirm anonymous access: --set security.allowAnonymous=true.\n" -}}
 {{- end -}}
 {{- if and (ne $mode "none") .Values.metrics.serviceMonitor.enabled (not (include "varve.metricsToken" .)) -}}
 {{- fail (printf "With security.mode=%s Prometheus needs a token to scrape the metrics: set metrics.serviceMonitor.tokenSecret.name to a Secret that contains a token with the role metrics." $mode) -}}
+{{- end -}}
+{{- if and (eq $mode "jwt") (not .Values.security.grants) -}}
+{{- fail "security.mode=jwt needs security.grants, because the claims of a JWT give no rights." -}}
 {{- end -}}
 {{- end -}}
 
@@ -70,13 +74,13 @@
 {{- end -}}
 {{- end -}}
 
-{{/* In this mode the server does not know the tokens, so it must know which issuer to trust. */}}
+{{/* The server does not know the JWTs, so it must know which issuer to trust. */}}
 {{- define "varve.validate.jwt" -}}
-{{- if .tokens -}}
-{{- fail "security.tokens belongs to security.mode=token. With security.mode=jwt, the OAuth 2 server grants the roles. Remove security.tokens, or change the mode." -}}
+{{- if and .tokens (eq .mode "jwt") -}}
+{{- fail "security.tokens belongs to security.mode=token, which accepts JWTs too. Remove security.tokens, or change the mode." -}}
 {{- end -}}
 {{- if not (or .jwt.issuerUri .jwt.jwkSetUri .jwt.publicKeyLocation) -}}
-{{- fail "security.mode=jwt needs an issuer to trust: set security.jwt.issuerUri or publicKeyLocation." -}}
+{{- fail "JWTs need an issuer to trust: set security.jwt.issuerUri or publicKeyLocation." -}}
 {{- end -}}
 {{- if and .jwt.jwkSetUri .jwt.publicKeyLocation -}}
 {{- fail "security.jwt.jwkSetUri and security.jwt.publicKeyLocation both give the location of the issuer's keys: remove one of them." -}}
@@ -84,8 +88,8 @@
 {{- if and .jwt.jwkSetUri (not .jwt.issuerUri) -}}
 {{- fail "security.jwt.jwkSetUri needs security.jwt.issuerUri, because several issuers may share a key set." -}}
 {{- end -}}
-{{- if not .jwt.audiences -}}
-{{- fail "security.mode=jwt needs security.jwt.audiences, because Varve would otherwise accept tokens that were issued for other services. Set the value to the audience that the issuer uses for Varve." -}}
+{{- if not (or .jwt.audiences .jwt.clientId) -}}
+{{- fail "JWTs need security.jwt.audiences or clientId, because Varve would otherwise accept tokens that were issued for other services. Set the value to the audience that the issuer uses for Varve." -}}
 {{- end -}}
 {{- end -}}
 

@@ -98,7 +98,7 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
     {{- end }}
-    {{- if eq .Values.security.mode "jwt" }}
+    {{- if include "varve.hasIssuer" .Values.security }}
     {{- range merge (dict "" .Values.security.jwt) .Values.security.issuers }}
     {{- with .jwkSetUri | default (ternary "" .issuerUri (not (empty .publicKeyLocation))) }}
     - ports:

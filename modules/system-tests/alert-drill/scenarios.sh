@@ -269,10 +269,11 @@ jwt() {
   openssl genrsa -out data/issuer.key 2048
   modulus=$(openssl rsa -in data/issuer.key -noout -modulus | cut -d= -f2 | basenc -d --base16 | base64url)
   echo '{"keys":[{"kty":"RSA","e":"AQAB","n":"'"$modulus"'"}]}' > issuer-keys.json
-  signed=$(printf '{"alg":"RS256"}' | base64url).$(printf '{"iss":"%s","aud":"varve","sub":"prometheus","roles":"metrics","exp":%d}' \
+  signed=$(printf '{"alg":"RS256"}' | base64url).$(printf '{"iss":"%s","aud":"varve","sub":"prometheus","exp":%d}' \
     $issuer $((EPOCHSECONDS + 7200)) | base64url)
   echo "$signed.$(printf %s "$signed" | openssl dgst -sha256 -sign data/issuer.key | base64url)" > $job.token
-  start --varve.security.mode=jwt --varve.security.jwt.{issuer-uri=$issuer,jwk-set-uri=$issuer/keys,audiences=varve}
+  start --varve.security.mode=jwt --varve.security.jwt.{issuer-uri=$issuer,jwk-set-uri=$issuer/keys,audiences=varve} \
+    --varve.security.grants.prometheus.{subjects=prometheus,roles=metrics}
   settle
   cause 'The issuer of tokens responds with 503' ReloadFailing.warning.issuer_keys
   mv issuer-keys.json data/

@@ -8,7 +8,7 @@ import {html, render} from './lib/lit-html/lit-html.js';
 import {startMonitor} from './core/monitor.js';
 import {onUpdate, update} from './core/render.js';
 import {place, startRouter} from './core/router.js';
-import {restoreSession, session, signedIn} from './core/session.js';
+import {hasRights, restoreSession, session, signedIn} from './core/session.js';
 import * as keys from './keys/keys.js';
 import {confirmDiscard} from './ui/dialog.js';
 import {noticeView} from './ui/notice.js';
@@ -20,7 +20,7 @@ import * as live from './views/live.js';
 import * as operate from './views/operate.js';
 import * as overview from './views/overview.js';
 import * as queues from './views/queues.js';
-import {signInPage} from './views/sign-in.js';
+import {noAccessPage, signInPage} from './views/sign-in.js';
 import * as transaction from './views/transaction.js';
 
 /**
@@ -63,6 +63,9 @@ function page() {
     document.title = 'Varve';
     return signInPage();
   }
+  if (!hasRights()) {
+    return noAccessPage();
+  }
   document.title = `${current.title} – Varve`;
   return html`
     <div class="frame">
@@ -72,7 +75,17 @@ function page() {
     ${noticeView()}`;
 }
 
-onUpdate(() => render(page(), document.body));
+let hadRights = true;
+
+onUpdate(() => {
+  if (session.isAccepted && hadRights !== hasRights()) {
+    hadRights = hasRights();
+    if (hadRights && !hasUnsavedEdit()) {
+      location.reload(); // the view has read nothing so far
+    }
+  }
+  render(page(), document.body);
+});
 addEventListener('beforeunload', event => {
   if (hasUnsavedEdit() && session.caller) {
     event.preventDefault();

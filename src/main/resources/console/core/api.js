@@ -3,15 +3,16 @@
 import {parseExactly} from './json.js';
 import {queryString} from './router.js';
 
+const PROXY_LIMIT = ' A proxy limits the size of requests. Write less at once, or have that limit raised.';
 const UNREACHABLE = 'The server does not respond. Check that it is running and reachable.';
 
-/** The `token` that every request carries, and what to do if the server refuses it. */
-export const credentials = {token: null, onRefused: () => {}};
+/** The `token` that every request carries, how to `renew` it before a request, and what to do if it is refused. */
+export const credentials = {token: null, renew: async () => {}, onRefused: () => {}};
 
 /** An error response, whose `body` has a `code`. The `status` is 0 if there was no response. */
 export class Problem extends Error {
   constructor(status, body) {
-    super(body.detail ?? body.title ?? `The server responded with status ${status}.`);
+    super(body.detail ?? body.title ?? `The server responded with status ${status}.${status === 413 ? PROXY_LIMIT : ''}`);
     this.status = status;
     this.body = body;
     this.code = body.code;
@@ -24,8 +25,11 @@ export class Problem extends Error {
 }
 
 /** Sends a request and returns its response, or throws a `Problem`. `message` becomes that of the commit. */
-export async function send(method, path, {query = {}, headers = {}, json, body, message, signal} = {}) {
-  const {token} = credentials;
+export async function send(method, path, {query = {}, headers = {}, json, body, message, signal, isPublic} = {}) {
+  if (!isPublic) {
+    await credentials.renew();
+  }
+  const token = isPublic ? undefined : credentials.token;
   const request = {
     method,
     signal,

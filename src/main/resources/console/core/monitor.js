@@ -2,7 +2,7 @@
 
 import {call, nullIf} from './api.js';
 import {update} from './render.js';
-import {may, session} from './session.js';
+import {hasRights, may, refreshCaller, session} from './session.js';
 
 const POLL_INTERVAL_MS = 2000;
 const SAMPLED_SECONDS = 600;
@@ -20,7 +20,8 @@ let hasHealthEndpoint = true;
 
 export async function startMonitor() {
   if (session.isAccepted && (!document.hidden || !monitor.health)) {
-    monitor.health = await poll().catch(failedHealth);
+    await (monitor.health || !hasRights() ? refreshCaller() : null);
+    monitor.health = hasRights() ? await poll().catch(failedHealth) : null;
     update();
   }
   setTimeout(startMonitor, POLL_INTERVAL_MS);

@@ -3,10 +3,15 @@
 import {html, nothing} from '../lib/lit-html/lit-html.js';
 import {counted} from '../core/format.js';
 import {Resource} from '../core/render.js';
+import {readableParts} from '../core/session.js';
 import {prefixRange, readDifferences, readEntry} from '../core/store.js';
 import {differenceList} from '../ui/diff.js';
 import {acting} from '../ui/notice.js';
 import {button, card, emptyState, keyName, linkButton, loaded, missingKeys, padded, prefixName} from '../ui/parts.js';
+
+function joined({differences, missing}, next) {
+  return {...next, missing: missing ?? next.missing, differences: [...differences, ...next.differences]};
+}
 
 export class ComparePane {
   #scope;
@@ -20,8 +25,10 @@ export class ComparePane {
     this.#comparison = new Resource(() => scope.key === undefined ? this.#comparePrefix() : this.#compareKey());
   }
 
-  #comparePrefix(pageToken) {
-    return readDifferences(prefixRange(this.#scope.prefix), this.#page.revision, undefined, pageToken);
+  /** Compares the readable `parts` one after another, until a part has more than a page. */
+  async #comparePrefix(pageToken, parts = readableParts(prefixRange(this.#scope.prefix))) {
+    const page = await readDifferences(parts[0] ?? prefixRange(this.#scope.prefix), this.#page.revision, undefined, pageToken);
+    return page.nextPageToken || parts.length < 2 ? {...page, parts} : joined(page, await this.#comparePrefix(undefined, parts.slice(1)));
   }
 
   /** A version that the history lists can be read by key even where the range around it is pruned. */
@@ -31,9 +38,8 @@ export class ComparePane {
     return {differences: before?.revision === after?.revision ? [] : [{key, before, after}]};
   }
 
-  async #loadMore({differences, nextPageToken, missing}) {
-    const next = await this.#comparePrefix(nextPageToken);
-    this.#comparison.value = {...next, missing: missing ?? next.missing, differences: [...differences, ...next.differences]};
+  async #loadMore(shown) {
+    this.#comparison.value = joined(shown, await this.#comparePrefix(shown.nextPageToken, shown.parts));
   }
 
   #list(comparison) {

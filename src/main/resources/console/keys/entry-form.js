@@ -7,6 +7,7 @@ import {size} from '../core/format.js';
 import {isJsonType, syntaxError} from '../core/json.js';
 import {updating} from '../core/render.js';
 import {ask, confirmDiscard} from '../ui/dialog.js';
+import {diffView} from '../ui/diff.js';
 import {Editor} from '../ui/editor.js';
 import {icon} from '../ui/icons.js';
 import {acting, attempt, submitting} from '../ui/notice.js';
@@ -77,7 +78,7 @@ export class EntryForm {
       expiresAt: this.#expiry.read(fields),
       message: fields.message,
     };
-    if (await confirmSyntax(entry)) {
+    if (await confirmSave(this.#original, entry)) {
       await this.#handlers.save(entry);
     }
   }
@@ -129,12 +130,18 @@ export class EntryForm {
   }
 }
 
-async function confirmSyntax({value, contentType}) {
+/** Shows what Save changes in an existing key, and warns of invalid JSON. */
+async function confirmSave(original, entry) {
+  const {value, contentType} = entry;
   const error = isJsonType(contentType) && syntaxError(toText(value) ?? '');
-  return !error || ask({
-    title: 'Save invalid JSON?',
-    body: html`<p>The content type is ${contentType}, but the value is not valid JSON:</p><p>${error.message}</p>`,
-    confirm: 'Save anyway',
+  return (original.isNew && !error) || ask({
+    title: error ? 'Save invalid JSON?' : 'Save these changes?',
+    body: html`
+      ${error ? html`<p>The content type is ${contentType}, but the value is not valid JSON:</p><p>${error.message}</p>` : nothing}
+      ${original.isNew ? nothing : diffView(original.key, original, entry)}`,
+    confirm: error ? 'Save anyway' : 'Save changes',
     cancel: 'Keep editing',
+    kind: error ? 'destructive' : 'primary',
+    isWide: !original.isNew,
   });
 }

@@ -5,7 +5,7 @@ import {toLine, toParameter} from '../core/bytes.js';
 import {localTime, size} from '../core/format.js';
 import {batched, Resource, update, updating} from '../core/render.js';
 import {link} from '../core/router.js';
-import {may} from '../core/session.js';
+import {isSecret, may} from '../core/session.js';
 import {deleteEntry, keyQuery, keyRange, readCommit, readEntry, writeEntry} from '../core/store.js';
 import {Watch} from '../core/watch.js';
 import {ask} from '../ui/dialog.js';
@@ -14,6 +14,7 @@ import {
   authorBadge, button, callout, card, emptyState, facts, iconButton, keyName, linkButton, loaded, padded, timeView,
   watchBadge,
 } from '../ui/parts.js';
+import {maskedValue} from '../ui/secret.js';
 import {download, valueContent, ValueViewer} from '../ui/value.js';
 import {EntryForm} from './entry-form.js';
 import {transferButtons} from './transfer.js';
@@ -112,9 +113,10 @@ export class EntryPane {
   }
 
   #actions(entry) {
+    const editLabel = isSecret(this.#key) ? 'Reveal and edit' : 'Edit';
     const isWritable = entry && !this.#page.revision && may('write', keyRange(this.#key));
     return html`
-      ${isWritable ? button('Edit', acting(() => this.#beginEdit(entry)), {iconName: 'edit'}) : nothing}
+      ${isWritable ? button(editLabel, acting(() => this.#beginEdit(entry)), {iconName: 'edit'}) : nothing}
       ${linkButton('History', link('history', {key: toParameter(this.#key)}), 'history')}
       ${entry ? transferButtons({key: this.#key}, this.#page) : nothing}
       ${entry ? iconButton('Download', 'download', () => download(this.#key, entry.value)) : nothing}
@@ -132,12 +134,12 @@ export class EntryPane {
         'Revision': entry.revision,
         'Changed': time && timeView(time),
         'Author': author && authorBadge(author),
-        'Size': size(entry.value.length),
+        'Size': isSecret(this.#key) ? null : size(entry.value.length),
         'Content type': entry.contentType,
         'Expires': entry.expiresAt ? localTime(entry.expiresAt) : 'Never',
         'Message': message,
       })}
-      ${this.#viewer.template(entry)}`);
+      ${maskedValue(this.#key, entry, () => this.#viewer.template(entry))}`);
   }
 
   #editView() {
@@ -151,13 +153,14 @@ export class EntryPane {
     const event = stored
       ? `Another client changed this key, at revision ${stored.revision}`
       : 'This key was deleted, or has expired';
+    const storedValue = maskedValue(this.#key, stored, () => valueContent(stored ?? {value: ''}, 'Stored value'));
     const keepEditing = updating(() => {
       this.#conflict = null;
     });
     return padded(html`
       ${callout('warn', `${event}. Nothing is overwritten yet.`)}
       <div class="beside">
-        <section><h3>Stored now</h3>${valueContent(stored ?? {value: ''}, 'Stored value')}${expiryNote(stored)}</section>
+        <section><h3>Stored now</h3>${storedValue}${expiryNote(stored)}</section>
         <section><h3>Yours</h3>${valueContent(mine, 'Your value')}${expiryNote(mine)}</section>
       </div>
       <div class="bar">

@@ -7,10 +7,12 @@ import {counted, whole} from '../core/format.js';
 import {Resource} from '../core/render.js';
 import {link} from '../core/router.js';
 import {may} from '../core/session.js';
-import {countKeys, deleteRange, prefixRange, readEntries} from '../core/store.js';
+import {countKeys, deleteRange, prefixRange, readCommit, readEntries} from '../core/store.js';
 import {ask} from '../ui/dialog.js';
 import {acting, notify} from '../ui/notice.js';
-import {badge, button, card, emptyState, iconButton, keyName, linkButton, loaded, table, timeView} from '../ui/parts.js';
+import {
+  authorBadge, badge, button, card, emptyState, iconButton, keyName, linkButton, loaded, table, timeView,
+} from '../ui/parts.js';
 import {preview} from '../ui/value.js';
 import {undoDeletion} from './revert.js';
 import {transferButtons} from './transfer.js';
@@ -42,7 +44,9 @@ export class FolderPane {
   async #read(pages) {
     const range = {...this.#range, start: pages.at(-1).start};
     const found = await readEntries(range, {limit: KEYS_A_PAGE, revision: this.#page.revision});
-    return found.entries.length || pages.length === 1 ? {...found, pages} : this.#read(pages.slice(0, 1));
+    const revisions = [...new Set(found.entries.map(entry => entry.revision))];
+    const commits = new Map(await Promise.all(revisions.map(async revision => [revision, await readCommit(revision)])));
+    return found.entries.length || pages.length === 1 ? {...found, pages, commits} : this.#read(pages.slice(0, 1));
   }
 
   #turnTo(pages) {
@@ -97,16 +101,20 @@ export class FolderPane {
   }
 
   #list(page) {
-    const row = ({key, value, expiresAt}) => [
+    const hasExpiry = page.entries.some(entry => entry.expiresAt);
+    const row = ({key, value, expiresAt, author, time}) => [
       html`<a class="cut" href=${this.#page.link({key: toParameter(key), folder: undefined})}>
         ${keyName(key.slice(this.#prefix.length) || key)}</a>`,
-      html`<code class="cut">${preview(value)}</code>`,
-      expiresAt ? timeView(expiresAt) : html`<span class="note">Never</span>`,
+      html`<code class="cut">${preview(key, value)}</code>`,
+      authorBadge(author),
+      time ? timeView(time) : '–',
+      ...hasExpiry ? [expiresAt ? timeView(expiresAt) : html`<span class="note">Never</span>`] : [],
     ];
+    const rows = page.entries.map(entry => row({...page.commits.get(entry.revision), ...entry}));
     const empty = emptyState('folder', 'This folder is empty');
     return html`
       ${this.#pager(page)}
-      ${table('Keys of this folder', ['Key', 'Value', 'Expires'], page.entries.map(row), empty)}`;
+      ${table('Keys of this folder', ['Key', 'Value', 'Author', 'Changed', ...hasExpiry ? ['Expires'] : []], rows, empty)}`;
   }
 
   template() {

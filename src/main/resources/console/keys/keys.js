@@ -6,7 +6,7 @@ import {ofParameter, ofText, toParameter} from '../core/bytes.js';
 import {localTime} from '../core/format.js';
 import {Resource} from '../core/render.js';
 import {link} from '../core/router.js';
-import {may} from '../core/session.js';
+import {may, readableParts} from '../core/session.js';
 import {keyRange, prefixRange, readEntry, readTags, readTime} from '../core/store.js';
 import {acting, attempt, notify, submitting} from '../ui/notice.js';
 import {button, callout, emptyState, iconButton, linkButton, pageHeader, searchField} from '../ui/parts.js';
@@ -44,7 +44,7 @@ export function open(parameters) {
   tree ??= new Tree(selected => move({...addressOf(selected), compare: at.compare}));
   if (differs('prefix', 'revision')) {
     loadTree();
-    pastTime = at.revision && new Resource(() => readTime(at.revision, ofParameter(at.key ?? at.folder ?? at.prefix)));
+    pastTime = at.revision && new Resource(() => readTime(at.revision, readableParts(prefixRange(''))[0]?.start));
   } else if (at.key ?? at.folder) {
     tree.reveal(ofParameter(at.key ?? at.folder));
   }
@@ -78,7 +78,13 @@ function addressOf({key, folder}) {
 
 /** Returns what a comparison or a revert applies to: the selected key, or else a prefix. */
 function scope() {
-  return at.key ? {key: ofParameter(at.key)} : {prefix: ofParameter(at.folder ?? at.prefix)};
+  if (at.key) {
+    return {key: ofParameter(at.key)};
+  }
+  const prefix = ofParameter(at.folder ?? at.prefix);
+  const [own, ...others] = readableParts(prefixRange(prefix));
+  const isTeamsPrefix = own && !others.length && own.end === prefixRange(own.start).end;
+  return {prefix: isTeamsPrefix ? own.start : prefix};
 }
 
 const linkTo = changes => link('keys', {...at, compare: undefined, create: undefined, ...changes});

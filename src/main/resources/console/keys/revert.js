@@ -4,7 +4,7 @@ import {html, nothing} from '../lib/lit-html/lit-html.js';
 import {Problem} from '../core/api.js';
 import {toJson} from '../core/bytes.js';
 import {counted, size, whole} from '../core/format.js';
-import {grantedRanges} from '../core/session.js';
+import {grantedRanges, isSecret, secretParts} from '../core/session.js';
 import {
   decodeRange, deleteEntry, intersection, keyRange, prefixRange, readDifferences, readEntry, revertCommit, revertPrefix,
   revertRange, writeEntry,
@@ -15,6 +15,7 @@ import {callout, keyName, prefixName, rangeName, textField} from '../ui/parts.js
 
 const ETCD_TYPE = 'application/x-etcd;';
 const NAMED_RANGES = 10;
+const ROTATED = 'A secret that was rotated may be revoked or leaked.';
 
 /**
  * Makes dry runs until one passes. Returns its result with the `options` that it has needed, and the `danger` that
@@ -30,8 +31,7 @@ async function planRevert(send, ownPart, options = {}, danger = undefined) {
     } else if (problem.code === 'UNSAFE_REVERT' && !options.force) {
       return planRevert(send, ownPart, {...options, force: true}, reasonOf(problem));
     } else if (problem.code === 'FORBIDDEN' && ownPart) {
-      const bounds = {start: toJson(ownPart.start), ...ownPart.end && {end: toJson(ownPart.end)}};
-      return planRevert(send, null, {...options, ...bounds}, danger);
+      return planRevert(send, null, {...options, ...boundsOf(ownPart)}, danger);
     }
     throw problem;
   }
@@ -42,13 +42,22 @@ const reasonOf = problem => problem.message.split(' Nothing was reverted.')[0];
 
 const keysOf = plan => plan.added + plan.changed + plan.removed;
 
+const boundsOf = ({start, end}) => ({start: toJson(start), ...end && {end: toJson(end)}});
+
+/** Counts the secret values that a plan writes in a range, also those that its preview does not list. */
+async function countOlderSecrets(range, plan, send) {
+  const dryRuns = secretParts(range).map(part => send(part, {...plan.options, ...boundsOf(part), dryRun: true}));
+  return (await Promise.all(dryRuns)).reduce((sum, {added, changed}) => sum + added + changed, 0);
+}
+
 /** Shows what a plan leaves out or overrides. A danger must be accepted by a check mark. */
-function warnings({skipped, skippedRanges, partial, options, danger}) {
+function warnings({skipped, skippedRanges, partial, options, danger, olderSecrets}) {
   const name = (range, i) => html`${i ? ', ' : ''}${range.end === `${range.start}\0` ? keyName(range.start) : rangeName(range)}`;
   const names = skipped?.slice(0, NAMED_RANGES).map(decodeRange).map(name);
   const more = skippedRanges > NAMED_RANGES ? ` and ${skippedRanges - NAMED_RANGES} more` : '';
   const force = html`<label><input type="checkbox" name="force" required> Revert anyway</label>`;
   return html`
+    ${olderSecrets ? callout('warn', `This brings back ${counted(olderSecrets, 'older secret')}. ${ROTATED}`) : nothing}
     ${skipped ? callout('warn', html`Not reverted, because their history is gone: ${names}${more}.`) : nothing}
     ${partial ? callout('warn', html`Only ${rangeName(decodeRange(options))} is taken back. The commit may also have changed keys that you may not revert.`) : nothing}
     ${danger ? callout('bad', danger, force) : nothing}`;
@@ -102,6 +111,7 @@ export async function revertFolder(prefix, revision) {
   }
   const {differences, nextPageToken} = await readDifferences(prefixRange(prefix), revision, plan.revision);
   const undone = differences.map(({key, before, after}) => ({key, before: after, after: before}));
+  plan.olderSecrets = await countOlderSecrets(prefixRange(prefix), plan, (part, options) => revertRange(part, revision, options));
   const hasExpiredKeys = undone.some(({after}) => Date.parse(after?.expiresAt) < Date.now());
   const summary = html`
     One new commit reverts ${prefixName(prefix)}: ${counts(plan)} ${leftAlone(plan)}
@@ -122,6 +132,8 @@ export async function undoCommit(revision, differences) {
   if (!keysOf(plan)) {
     throw Problem.of(`There is nothing to take back. ${leftAlone(plan)}`);
   }
+  const reverted = plan.partial ? ownPart : prefixRange('');
+  plan.olderSecrets = await countOlderSecrets(reverted, plan, (_, options) => revertCommit(revision, options));
   const undone = (plan.partial ? changesIn(ownPart) : differences).map(({key, before, after}) => ({key, before: after, after: before}));
   const body = html`
     <p>One new commit undoes this commit: ${counts(plan)} Later changes of other keys stay. ${leftAlone(plan)}</p>
@@ -159,6 +171,7 @@ function tooLarge({added, changed, removed, bytes}, revision) {
 const nothingToRevert = revision => Problem.of(`There is nothing to revert: no key differs from revision ${revision}.`);
 
 function preview(revision, summary, differences, plan = {}) {
+  plan.olderSecrets ??= differences.filter(({key, after}) => after && isSecret(key)).length;
   const body = html`
     <p>${summary}</p>
     ${warnings(plan)}

@@ -2,15 +2,13 @@
 
 import {html, nothing} from '../lib/lit-html/lit-html.js';
 import {call} from '../core/api.js';
-import {toLine, toParameter} from '../core/bytes.js';
 import {counted, localTime, timeOfDay} from '../core/format.js';
 import {Resource, update} from '../core/render.js';
-import {link} from '../core/router.js';
-import {grantedRanges, may} from '../core/session.js';
+import {readableParts} from '../core/session.js';
 import {prefixRange, rangeQuery, readLog, readTime, readTimeline} from '../core/store.js';
 import {BARS, histogram} from '../ui/histogram.js';
 import {attempt, submitting} from '../ui/notice.js';
-import {authorBadge, button, card, choice, emptyState, iconButton, linkButton, loaded} from '../ui/parts.js';
+import {authorBadge, button, card, choice, emptyState, iconButton, loaded} from '../ui/parts.js';
 import {Commits, summaryOf} from './commits.js';
 import {Tags} from './tags.js';
 
@@ -36,7 +34,7 @@ export class Timeline {
   }
 
   reload() {
-    if (may('read', this.#range)) {
+    if (readableParts(this.#range).length) {
       this.#commits = Commits.read(this.#range);
       this.#tags = new Tags(this.#range.start, this.#travel);
       this.#bars = new Resource(() => this.#readBars());
@@ -77,7 +75,7 @@ export class Timeline {
     }
     // The oldest readable revision is a stop too, even if it changed nothing in the range.
     const describe = async ({revision}) =>
-      known.get(revision) ?? {revision, time: await readTime(revision, this.#range.start)};
+      known.get(revision) ?? {revision, time: await readTime(revision, readableParts(this.#range)[0].start)};
     return Promise.all(stops.map(describe));
   }
 
@@ -95,7 +93,7 @@ export class Timeline {
   }
 
   async #goToTime({time}) {
-    const query = {...rangeQuery(this.#range), at: new Date(time).toISOString(), limit: 1, keysOnly: true};
+    const query = {...rangeQuery(readableParts(this.#range)[0]), at: new Date(time).toISOString(), limit: 1, keysOnly: true};
     const {revision} = await call('GET', '/v1/entries', {query});
     this.#travel(revision);
   }
@@ -139,9 +137,7 @@ export class Timeline {
 
   template() {
     if (!this.#commits) {
-      const own = grantedRanges('read').map(({start}) => linkButton(toLine(start), link('keys', {prefix: toParameter(start), travel: 1})));
-      const hint = 'Enter a prefix under which you may read every key.';
-      return card('Timeline', emptyState('lock', 'No timeline', hint, html`<div class="bar">${own}</div>`));
+      return card('Timeline', emptyState('lock', 'No timeline', 'You may read no key with this prefix.'));
     }
     const actions = html`
       ${button('Previous change', () => attempt(() => this.#step(-1)), {iconName: 'left'})}

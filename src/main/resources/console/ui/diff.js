@@ -4,11 +4,13 @@ import {diffLines, diffWordsWithSpace} from '../lib/diff/lib/index.mjs';
 import {html, nothing} from '../lib/lit-html/lit-html.js';
 import {guard} from '../lib/lit-html/directives/guard.js';
 import {toHex, toText} from '../core/bytes.js';
-import {counted, localTime, size} from '../core/format.js';
+import {counted, duration, localTime, secondsOf, size} from '../core/format.js';
 import {diffJson} from '../core/json-diff.js';
 import {isStructured} from '../core/json.js';
 import {kubernetesText} from '../core/kubernetes.js';
+import {isSecret} from '../core/session.js';
 import {badge, keyName} from './parts.js';
+import {mask} from './secret.js';
 
 const MAX_TEXT_BYTES = 1024 * 1024;
 const MAX_BINARY_BYTES = 16 * 1024;
@@ -19,8 +21,14 @@ const CONTEXT_LINES = 3;
 const remark = text => html`<p class="remark">${text}</p>`;
 const shortened = text => text.length > MAX_SHOWN_CHARACTERS ? `${text.slice(0, MAX_SHOWN_CHARACTERS)} …` : text;
 
-/** Compares two entries. One of them is missing if the key did not exist. */
-export function diffView(before, after) {
+/** Compares two entries of a key. One of them is missing if the key did not exist. */
+export function diffView(key, before, after) {
+  const view = () => changesView(before, after);
+  const change = before && after ? 'changed' : `was ${after ? 'added' : 'removed'}`;
+  return isSecret(key) ? mask(`${before?.revision} ${after?.revision} ${key}`, `The secret ${change}.`, view) : view();
+}
+
+function changesView(before, after) {
   return guard([before, after], () => html`
     <div class="diff" role="group" tabindex="0" aria-label="Differences">
       ${before && after ? attributeChanges(before, after) : nothing}
@@ -33,7 +41,7 @@ export function differenceList(differences, nameOf = keyName) {
   const item = ({key, before, after}) => html`
     <li>
       <div class="bar">${changeBadge(before, after)} ${nameOf(key)}</div>
-      ${diffView(before, after)}
+      ${diffView(key, before, after)}
     </li>`;
   return html`<ul class="differences">${differences.map(item)}</ul>`;
 }
@@ -46,8 +54,9 @@ function changeBadge(before, after) {
 }
 
 function attributeChanges(before, after) {
-  const expiry = ({expiresAt}) => expiresAt ? localTime(expiresAt) : 'never';
-  const type = ({contentType}) => contentType?.replace(/^(application\/x-etcd);v=\d+(;c=\d+)?/, '$1') ?? 'none';
+  const expiry = ({expiresAt}) => expiresAt?.startsWith('P') ? `in ${duration(secondsOf(expiresAt))}`
+    : expiresAt ? localTime(expiresAt) : 'never';
+  const type = ({contentType}) => contentType?.replace(/^(application\/x-etcd);v=\d+(;c=\d+)?/, '$1') || 'none';
   const attributes = [
     {path: 'Content type', before: type(before), after: type(after)},
     {path: 'Expiry', before: expiry(before), after: expiry(after)},

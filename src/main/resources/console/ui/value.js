@@ -7,6 +7,7 @@ import {size} from '../core/format.js';
 import {indent, isStructured, tokenize} from '../core/json.js';
 import {kubernetesText, kubernetesTitle} from '../core/kubernetes.js';
 import {update} from '../core/render.js';
+import {isSecret} from '../core/session.js';
 import {choice} from './parts.js';
 
 /** Of a larger value, only the beginning is shown. */
@@ -17,7 +18,13 @@ const DOWNLOAD_START_MS = 60_000;
 /** Pictures that browsers show. SVG is among them since a picture runs no script. */
 const PICTURE = /^image\/(png|jpeg|gif|webp|avif|svg\+xml)\b/;
 
-export const preview = value => kubernetesTitle(value) ?? toLine(head(value, PREVIEW_BYTES));
+/** Returns the beginning of a key's value on one line. A deletion has no `value`. */
+export function preview(key, value) {
+  if (value === undefined) {
+    return '';
+  }
+  return isSecret(key) ? '(secret)' : kubernetesTitle(value) ?? toLine(head(value, PREVIEW_BYTES));
+}
 
 /** Colors valid JSON. */
 export function highlight(json) {

@@ -14,6 +14,7 @@ import {
   authorBadge, badge, button, card, emptyState, facts, iconButton, linkButton, loaded, padded, pageHeader, searchField,
   timeView,
 } from '../ui/parts.js';
+import {maskedValue} from '../ui/secret.js';
 import {preview, ValueViewer} from '../ui/value.js';
 import {CommitLog} from './commit-log.js';
 
@@ -81,7 +82,7 @@ function versionItem(version, index) {
           <span class="grow"></span>
           ${authorBadge(version.author)}
         </span>
-        <span class="cut">${version.message ?? html`<code>${preview(version.value ?? '')}</code>`}</span>
+        <span class="cut">${version.message ?? html`<code>${preview(key, version.value)}</code>`}</span>
         <span class="note">${timeView(version.time)}</span>
       </button>
     </li>`;
@@ -112,7 +113,7 @@ function comparison({versions, more}) {
       ${baseField(versions)}
       <span class="note">${older ? `Revision ${older.revision} → ${newer.revision}` : first}</span>
     </div>
-    ${diffView(existing(older), existing(newer))}`;
+    ${diffView(key, existing(older), existing(newer))}`;
 }
 
 function versionCard(page) {
@@ -127,7 +128,7 @@ function versionCard(page) {
   return card(`Revision ${revision}`, padded(html`
     ${facts({'Time': time && localTime(time), 'Author': author, 'Transaction': label, 'Message': message})}
     ${comparison(page)}
-    ${version.deleted ? nothing : viewer.template(version)}`), actions);
+    ${version.deleted ? nothing : maskedValue(key, version, () => viewer.template(version))}`), actions);
 }
 
 function versionsView(page) {

@@ -5,7 +5,7 @@ import {ofParameter, ofText, toParameter} from '../core/bytes.js';
 import {localTime, timeOfDay} from '../core/format.js';
 import {batched, update, updating} from '../core/render.js';
 import {go, link} from '../core/router.js';
-import {may} from '../core/session.js';
+import {isSecret, may} from '../core/session.js';
 import {decode, decodeRange, prefixRange, rangeQuery} from '../core/store.js';
 import {Watch} from '../core/watch.js';
 import {icon} from '../ui/icons.js';
@@ -67,7 +67,7 @@ function filtered() {
     return commits;
   }
   const bytes = ofText(filter);
-  const matches = ({key, value}) => key.includes(bytes) || value?.includes(bytes);
+  const matches = ({key, value}) => key.includes(bytes) || (!isSecret(key) && value?.includes(bytes));
   return commits
     .map(commit => ({...commit, changes: commit.changes.filter(matches), ranges: []}))
     .filter(commit => commit.changes.length);
@@ -88,7 +88,7 @@ function changeView(change) {
     <li>
       ${changeBadge(change)}
       <a href=${link('keys', {key: toParameter(change.key)})}>${keyName(change.key)}</a>
-      <code class="cut">${preview(change.value ?? '')}</code>
+      <code class="cut">${preview(change.key, change.value)}</code>
     </li>`;
 }
 

@@ -18,6 +18,7 @@ import {
 } from '../ui/parts.js';
 import {rightsCard} from './access.js';
 import {backupBadge, readBackup} from './backup.js';
+import {TeamCards} from './team.js';
 
 const ALL_KEYS = prefixRange('');
 
@@ -33,10 +34,16 @@ const latency = new Chart('Latency in milliseconds', [
 /** Both are read once for each visit, since one scans the store and the other lists a bucket. */
 let commits = null;
 let backups = null;
+let team = null;
 
 export function open() {
-  commits = may('read', ALL_KEYS) ? new Resource(() => readTimeline(ALL_KEYS, {buckets: BARS})) : null;
+  team = may('read') && !(may('observe') && may('read', ALL_KEYS)) ? new TeamCards() : null;
+  commits = may('read') ? new Resource(() => readTimeline(ALL_KEYS, {buckets: BARS})) : null;
   backups = may('operate') ? new Resource(readBackups) : null;
+}
+
+export function close() {
+  team?.close();
 }
 
 async function readBackups() {
@@ -166,7 +173,7 @@ export function template() {
       ${health ? healthFigure(health) : nothing}
       ${status ? storeFigures(status) : nothing}
     </div>
-    ${may('observe') ? nothing : callout('accent', 'Size, rates and retention need the role metrics or higher.')}
+    ${team?.template()}
     ${status ? charts() : nothing}
     ${commits ? commitsCard() : nothing}
     <div class="columns">
@@ -175,5 +182,6 @@ export function template() {
       ${cluster ? nodesCard(cluster) : nothing}
       ${status ? serverCard(status) : nothing}
       ${may('observe') ? nothing : rightsCard()}
-    </div>`;
+    </div>
+    ${may('observe') ? nothing : html`<p class="note">Size, rates and retention need the role metrics or higher.</p>`}`;
 }

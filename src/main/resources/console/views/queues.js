@@ -130,7 +130,7 @@ function deadLettersView(page) {
     return html`
       <li>
         <div class="grow">
-          <code class="cut">${preview(letter.value) || '(empty)'}</code>
+          <code class="cut">${preview(queue, letter.value) || '(empty)'}</code>
           <p class="error">${error ?? 'No error was recorded.'}</p>
           <p class="note">Job ${letter.id}, ${counted(failures, 'attempt')}, ${timeView(time)}</p>
         </div>

@@ -1,18 +1,39 @@
 /* The page that is shown until the server accepts the caller. */
 
 import {html, nothing} from '../lib/lit-html/lit-html.js';
-import {restoreSession, session, signIn} from '../core/session.js';
+import {restoreSession, session, signIn, signInWithProvider, signOut} from '../core/session.js';
 import {submitting} from '../ui/notice.js';
-import {button, callout} from '../ui/parts.js';
+import {button, callout, facts} from '../ui/parts.js';
+
+function providerButton() {
+  return html`
+    ${button(`Sign in with ${new URL(session.issuer).hostname}`, signInWithProvider, {iconName: 'user', kind: 'primary'})}
+    <p class="note">Or use an access token.</p>`;
+}
 
 function tokenForm() {
   return html`
-    <p class="note">This server requires an access token.</p>
+    ${session.issuer ? providerButton() : html`<p class="note">This server requires an access token.</p>`}
     <form class="stack" @submit=${submitting(({token}) => signIn(token.trim()))}>
       <label class="field">Token <input name="token" type="password" required autofocus autocomplete="off"></label>
-      <button class="primary">Sign in</button>
+      <button class=${session.issuer ? '' : 'primary'}>Sign in</button>
     </form>
     <p class="note">This tab keeps the token until you sign out.</p>`;
+}
+
+/** For a person whom the provider knows, and whom no grant names. */
+export function noAccessPage() {
+  const {author, id, groups} = session.caller;
+  return html`
+    <main class="sign-in">
+      <div class="card card-body">
+        <img src="icon.svg" alt="" width="44" height="44">
+        <h1>You have no access</h1>
+        <p class="note">No grant names you or one of your groups. Show this page to the operator of this server.</p>
+        ${facts({'Signed in as': author, 'Identity': id, 'Groups': groups.join(', ') || 'None'})}
+        ${button('Sign out', signOut)}
+      </div>
+    </main>`;
 }
 
 export function signInPage() {

@@ -7,11 +7,12 @@ import {ofJson} from '../core/bytes.js';
 import {counted} from '../core/format.js';
 import {parseExactly} from '../core/json.js';
 import {Resource} from '../core/render.js';
-import {may} from '../core/session.js';
+import {isSecret, may} from '../core/session.js';
 import {ask, confirmDiscard} from '../ui/dialog.js';
 import {Editor} from '../ui/editor.js';
 import {acting, submitting} from '../ui/notice.js';
 import {button, callout, card, emptyState, keyName, loaded, padded, pageHeader, textField} from '../ui/parts.js';
+import {mask} from '../ui/secret.js';
 import {codeBlock, highlight} from '../ui/value.js';
 
 const EXAMPLE = {
@@ -151,6 +152,11 @@ function conflictView(conflict) {
     </li>`;
 }
 
+function hasSecret(json) {
+  return json !== null && typeof json === 'object'
+    && ((json.key !== undefined && json.value !== undefined && isSecret(ofJson(json.key))) || Object.values(json).some(hasSecret));
+}
+
 function outcomeView() {
   if (!outcome) {
     return emptyState('transaction', 'No result yet', 'A dry run shows the result, and writes nothing.');
@@ -161,10 +167,11 @@ function outcomeView() {
       ${callout('bad', 'Conflict: nothing was written. Run it again to read the newest state.')}
       <ul class="stack">${conflicts.map(conflictView)}</ul>`);
   }
+  const view = () => codeBlock('Response', highlight(JSON.stringify(response, null, 2)));
   const branch = response.succeeded ? 'All comparisons held, so the success branch ran.' : 'A comparison did not hold, so the failure branch ran.';
   return padded(html`
     ${callout(response.succeeded ? 'good' : 'warn', html`<strong>${title}.</strong> ${branch}`)}
-    ${codeBlock('Response', highlight(JSON.stringify(response, null, 2)))}`);
+    ${hasSecret(response) ? mask(response, 'The response has secret values.', view) : view()}`);
 }
 
 function partForm() {

@@ -5,6 +5,7 @@ import io.varve.backup.ContinuousBackup;
 import io.varve.backup.Leadership;
 import io.varve.backup.RestoreTarget;
 import io.varve.backup.archive.ArchiveFile;
+import io.varve.backup.encryption.BackupEncryption;
 import io.varve.checkpoint.CheckpointEngine;
 import io.varve.checkpoint.CheckpointReader;
 import io.varve.checkpoint.CheckpointSettings;
@@ -35,6 +36,11 @@ import org.springframework.context.annotation.Configuration;
 final class BackupConfiguration {
   private static final Logger logger = LoggerFactory.getLogger(BackupConfiguration.class);
 
+  @Bean
+  BackupEncryption backupEncryption(BackupProperties backup) {
+    return backup.encryption();
+  }
+
   /** Returns the backup that {@code varve.restore} names, or null if it names no backup. */
   @Bean
   @Nullable RestoreSource restoreSource(
@@ -56,7 +62,7 @@ final class BackupConfiguration {
               + " next start restores again, to the newest moment of the backup.");
     }
     return source != null && ArchiveFile.isPath(source)
-        ? new ArchiveFile(Path.of(source), new CheckpointReader(engine))
+        ? new ArchiveFile(Path.of(source), new CheckpointReader(engine), backup.encryption())
         : null;
   }
 

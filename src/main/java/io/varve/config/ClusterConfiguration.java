@@ -10,7 +10,7 @@ import io.varve.config.settings.ClusterProperties;
 import io.varve.config.settings.SharedSettings;
 import io.varve.config.settings.StoreProperties;
 import io.varve.metrics.ClusterMeters;
-import io.varve.security.TokenAuthenticator;
+import io.varve.security.AccessList;
 import io.varve.store.StoreManager;
 import io.varve.web.forward.ForwardingTlsSettings;
 import io.varve.web.http.NodeHeader;
@@ -67,10 +67,10 @@ final class ClusterConfiguration {
   LocalNodeProfile localNodeProfile(
       ClusterSettings settings,
       Environment environment,
-      TokenAuthenticator tokens,
+      AccessList access,
       ServerProperties server,
       SslBundles bundles) {
-    var profile = new LocalNodeProfile(SharedSettings.of(environment), tokens);
+    var profile = new LocalNodeProfile(SharedSettings.of(environment), access);
     Ssl ssl = server.getSsl();
     if (ssl != null && ssl.isEnabled()) {
       String host = settings.self().address().getHostString();

@@ -12,7 +12,7 @@ import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.PruneJob;
 import io.varve.jobs.WriteMonitor;
-import io.varve.security.TokenReloader;
+import io.varve.security.AccessReloader;
 import io.varve.storage.StorageService;
 import io.varve.store.MvccTransactionManager;
 import io.varve.store.StoreManager;
@@ -66,7 +66,7 @@ final class HealthConfiguration {
       FlushJob flush,
       PruneJob prune,
       CheckpointJob checkpoint,
-      TokenReloader tokens,
+      AccessReloader tokens,
       @Nullable ClusterNode cluster,
       @Nullable ContinuousBackup backup,
       BackupProperties backupSettings) {

@@ -3,8 +3,8 @@ package io.varve.config;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.cluster.model.NodeProfile;
 import io.varve.model.KeyRanges;
+import io.varve.security.AccessList;
 import io.varve.security.HashedToken;
-import io.varve.security.TokenAuthenticator;
 import io.varve.security.access.Action;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -32,7 +32,7 @@ final class LocalNodeProfile implements Supplier<NodeProfile> {
   /** The extension of RFC 5280, 4.2.1.1. */
   private static final String AUTHORITY_KEY_IDENTIFIER = "2.5.29.35";
 
-  private final TokenAuthenticator tokens;
+  private final AccessList access;
 
   @GuardedBy("this")
   private final Map<String, String> digests = new HashMap<>();
@@ -46,8 +46,8 @@ final class LocalNodeProfile implements Supplier<NodeProfile> {
   /**
    * Creates a profile without certificates. {@code settings} are those of {@link SharedSettings}.
    */
-  LocalNodeProfile(Map<String, String> settings, TokenAuthenticator tokens) {
-    this.tokens = tokens;
+  LocalNodeProfile(Map<String, String> settings, AccessList access) {
+    this.access = access;
     settings.forEach(this::set);
   }
 
@@ -114,13 +114,15 @@ final class LocalNodeProfile implements Supplier<NodeProfile> {
 
   @Override
   public synchronized NodeProfile get() {
-    List<HashedToken> current = tokens.tokens();
+    List<HashedToken> current = access.tokens();
     if (!current.equals(digestedTokens)) {
       digestedTokens = current;
       set(
           "varve.security.tokens",
           current.stream().map(LocalNodeProfile::describe).sorted().toList().toString());
     }
+    set("varve.security.grants", access.grantEntries().toString());
+    set("varve.security.secret-prefixes", access.secrets().toString());
     return new NodeProfile(digests, fingerprints);
   }
 

@@ -28,9 +28,9 @@ import io.varve.metrics.TransactionRateWindow;
 import io.varve.model.capacity.TableUsage;
 import io.varve.runtime.MemoryBudget;
 import io.varve.schedules.JobIntervals;
+import io.varve.security.AccessReloader;
 import io.varve.security.CertificateMonitor;
 import io.varve.security.IssuerMonitor;
-import io.varve.security.TokenReloader;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.store.StoreManager;
 import io.varve.txn.event.TransactionRates;
@@ -144,7 +144,7 @@ final class MetricsConfiguration {
 
   @Bean
   MeterBinder securityMeters(
-      TokenReloader tokens, IssuerMonitor issuers, CertificateMonitor certificates) {
+      AccessReloader tokens, IssuerMonitor issuers, CertificateMonitor certificates) {
     return new SecurityMeters(tokens, issuers, certificates);
   }
 

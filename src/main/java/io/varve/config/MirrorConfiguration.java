@@ -5,10 +5,7 @@ import io.varve.config.settings.MirrorProperties;
 import io.varve.mirror.Mirror;
 import io.varve.mirror.MirrorRegistry;
 import io.varve.store.StoreManager;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -48,20 +45,12 @@ final class MirrorConfiguration {
             source.uris().getFirst(), source.uris().stream().skip(1).toArray(URI[]::new));
     Path tokenFile = source.tokenFile();
     if (tokenFile != null) {
-      client.token(() -> read(tokenFile)); // with each connection, since tokens are rotated
+      client.tokenFile(tokenFile);
     }
     if (source.sslBundle() != null) {
       client.sslContext(bundles.getBundle(source.sslBundle()).createSslContext());
     }
     return client.build();
-  }
-
-  private static String read(Path tokenFile) {
-    try {
-      return Files.readString(tokenFile).strip();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   /** Starts the mirrors after everything else, and stops them first. */

@@ -6,8 +6,11 @@ import io.varve.config.settings.AuditProperties;
 import io.varve.config.settings.LimitsProperties;
 import io.varve.config.settings.StoreProperties;
 import io.varve.runtime.PrivateFiles;
+import io.varve.security.AccessList;
+import io.varve.security.AccessReloader;
 import io.varve.security.AccessRules;
 import io.varve.security.AccessRules.Listener;
+import io.varve.security.AccessSettingsReader;
 import io.varve.security.AuditLogFile;
 import io.varve.security.AuthenticationMode;
 import io.varve.security.CertificateAuthenticator;
@@ -15,9 +18,8 @@ import io.varve.security.IssuerMonitor;
 import io.varve.security.SecurityProperties;
 import io.varve.security.SecurityProperties.Mode;
 import io.varve.security.TokenAuthenticator;
-import io.varve.security.TokenReloader;
-import io.varve.security.TokenSettingsReader;
 import io.varve.security.TokenTable;
+import io.varve.security.TrustedIssuers;
 import io.varve.security.Truststores;
 import io.varve.security.UnknownPropertyCheck;
 import java.nio.file.Path;
@@ -37,11 +39,11 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.WebServerSslBundle;
 import org.springframework.boot.web.server.autoconfigure.ServerProperties;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
-import org.springframework.security.authentication.ProviderManager;
 
 /** Configures who may use the service. The store opens only after these rules are checked. */
 @Configuration(proxyBeanMethods = false)
@@ -100,26 +102,35 @@ public final class SecurityConfiguration {
     };
   }
 
-  /** Authenticates the tokens of mode "token". In any other mode, it has no tokens. */
   @Bean
   TokenAuthenticator tokenAuthenticator(AccessRules rules, StoreClock clock) {
     return new TokenAuthenticator(rules.tokens().all(), clock.system());
   }
 
-  /** Rereads the token settings at an interval in mode "token"; idle in any other mode. */
   @Bean
-  TokenReloader tokenReloader(
+  AccessList accessList(AccessRules rules, TokenAuthenticator tokens, LimitsProperties limits) {
+    return new AccessList(rules.security(), tokens, limits.keyBytes().toBytes());
+  }
+
+  @Bean
+  TrustedIssuers trustedIssuers(AccessRules rules, AccessList access, IssuerMonitor monitor) {
+    return new TrustedIssuers(rules, access, monitor);
+  }
+
+  /** Rereads the access settings at an interval, unless authentication is off. */
+  @Bean
+  AccessReloader accessReloader(
       ConfigurableEnvironment environment,
       AccessRules rules,
-      TokenAuthenticator tokens,
-      LimitsProperties limits) {
+      AccessList access,
+      ApplicationEventPublisher events) {
     Duration interval = rules.security().reloadInterval();
-    boolean isOn = rules.security().mode() == Mode.TOKEN && !interval.isZero();
-    return new TokenReloader(
-        new TokenSettingsReader(environment)::tokens,
-        tokens,
+    boolean isOn = rules.security().mode() != Mode.NONE && !interval.isZero();
+    return new AccessReloader(
+        new AccessSettingsReader(environment)::read,
+        access,
         rules,
-        limits.keyBytes().toBytes(),
+        events::publishEvent,
         isOn ? () -> Thread.sleep(interval) : null);
   }
 
@@ -145,7 +156,7 @@ public final class SecurityConfiguration {
   AuthenticationMode authenticationMode(
       AccessRules rules,
       TokenAuthenticator tokens,
-      IssuerMonitor issuers,
+      TrustedIssuers issuers,
       ServerProperties server,
       ManagementServerProperties management,
       ObjectProvider<SslBundles> bundles,
@@ -157,10 +168,9 @@ public final class SecurityConfiguration {
         environment.getProperty("varve.cluster.enabled", Boolean.class, false));
     return switch (rules.security().mode()) {
       case NONE -> AuthenticationMode.NOT_NEEDED;
-      case TOKEN ->
+      case TOKEN, JWT ->
           new AuthenticationMode(
-              new ProviderManager(tokens), new CertificateAuthenticator(tokens, rules));
-      case JWT -> new AuthenticationMode(rules.jwtAuthenticator(issuers), null);
+              issuers.after(tokens), new CertificateAuthenticator(tokens, rules));
     };
   }
 

@@ -51,6 +51,9 @@ final class StoreOpenFailureAnalyzer extends AbstractFailureAnalyzer<StoreExcept
           Map.entry(ErrorCode.BACKUP_NOT_FOUND, OTHER_BACKUP),
           Map.entry(ErrorCode.BACKUP_DAMAGED, OTHER_BACKUP),
           Map.entry(
+              ErrorCode.BACKUP_KEY_MISSING,
+              "Correct varve.backup.keyset-file, and start again. Nothing was changed."),
+          Map.entry(
               ErrorCode.BACKUP_UNAVAILABLE,
               "Correct the problem with the backup, and start again. Nothing was changed."),
           Map.entry(

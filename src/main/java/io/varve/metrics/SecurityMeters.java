@@ -4,9 +4,9 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.varve.security.AccessReloader;
 import io.varve.security.CertificateMonitor;
 import io.varve.security.IssuerMonitor;
-import io.varve.security.TokenReloader;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
  * Reports failed reloads of tokens, issuer keys and certificates, and when a certificate expires.
  */
 public record SecurityMeters(
-    TokenReloader tokens, IssuerMonitor issuers, CertificateMonitor certificates)
+    AccessReloader tokens, IssuerMonitor issuers, CertificateMonitor certificates)
     implements MeterBinder {
   @Override
   public void bindTo(MeterRegistry registry) {
@@ -23,7 +23,7 @@ public record SecurityMeters(
             "tokens", tokens::isFailing,
             "issuer_keys", issuers::isFailing,
             "certificates", certificates::isFailing);
-    FunctionCounter.builder("varve.security.reload.failures", tokens, TokenReloader::failures)
+    FunctionCounter.builder("varve.security.reload.failures", tokens, AccessReloader::failures)
         .description("Reloads of the token settings that failed")
         .register(registry);
     reloads.forEach(

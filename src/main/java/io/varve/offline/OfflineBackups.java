@@ -4,16 +4,23 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.varve.backup.BackupCatalog;
 import io.varve.backup.BackupLocation;
 import io.varve.backup.archive.ArchiveFile;
+import io.varve.backup.encryption.BackupEncryption;
+import io.varve.backup.encryption.Keyset;
 import io.varve.cli.BackupCheck;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
 import io.varve.model.StoreException;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.openqa.selenium.Keys;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -51,7 +58,8 @@ public final class OfflineBackups implements BackupCheck {
   private static JsonNode read(
       Location location, Function<BackupLocation, BackupLocation.Listing> reading) {
     BackupLocation backup =
-        BackupLocation.of(location.url(), location.endpoint(), location.region());
+        BackupLocation.of(location.url(), location.endpoint(), location.region())
+            .with(encryption(location.keys()));
     try {
       BackupLocation.Listing found = reading.apply(backup);
       List<Store> stores = found.stores().stream().map(Store::of).toList();
@@ -63,18 +71,39 @@ public final class OfflineBackups implements BackupCheck {
   }
 
   @Override
-  public JsonNode verifyArchive(InputStream archive) throws IOException {
+  public JsonNode verifyArchive(InputStream archive, Keys keys) throws IOException {
     try {
-      return JsonMapper.shared().valueToTree(ArchiveFile.verify(archive));
+      return JsonMapper.shared().valueToTree(ArchiveFile.verify(archive, encryption(keys)));
     } catch (StoreException e) {
       throw failed(e);
     }
+  }
+
+  @Override
+  public boolean isEncrypted(Path archive) throws IOException {
+    try (var stored = new BufferedInputStream(Files.newInputStream(archive))) {
+      return BackupEncryption.isEncrypted(stored);
+    }
+  }
+
+  @Override
+  public String newKey(@Nullable Path existing) {
+    try {
+      return Keyset.withNewKey(existing);
+    } catch (StoreException e) {
+      throw failed(e);
+    }
+  }
+
+  private static BackupEncryption encryption(Keys keys) {
+    return new BackupEncryption(keys.keysetFile(), keys.allowsUnencrypted());
   }
 
   private static CommandException failed(StoreException e) {
     ExitCode code =
         switch (e.code()) {
           case BACKUP_NOT_FOUND -> ExitCode.NOT_FOUND;
+          case BACKUP_KEY_MISSING -> ExitCode.REFUSED;
           case BACKUP_DAMAGED, UNKNOWN_FORMAT -> ExitCode.CONFLICT;
           default -> ExitCode.UNAVAILABLE;
         };

@@ -4,10 +4,10 @@ import java.net.InetAddress;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.security.authentication.AuthenticationManager;
 
 /**
  * The rules for who may use the service. {@link #check} verifies that they are safe for the
@@ -57,21 +57,19 @@ public record AccessRules(
   public void check() {
     switch (security.mode()) {
       case NONE -> checkAnonymous();
-      case TOKEN -> checkTokens();
-      case JWT -> checkJwt();
+      case TOKEN, JWT -> {
+        checkIssuers();
+        checkTokens();
+      }
     }
-  }
-
-  private void checkJwt() {
-    checkNoTokens();
-    new TrustedIssuers(security).settings().forEach(this::logIssuer);
   }
 
   private void logIssuer(JwtSettings jwt) {
     log.info(
-        "Access: requests need a JSON Web Token of {} for {}. Health checks need" + " no token.{}",
+        "Access: requests may have a JSON Web Token of {} for {}. Health checks need"
+            + " no token.{}",
         jwt.describe(),
-        jwt.audiences(),
+        jwt.acceptedAudiences(),
         plainTextWarning());
     if (jwt.issuerUri() == null) {
       log.warn(
@@ -84,12 +82,6 @@ public record AccessRules(
           "Access: the keys of the issuer come over plain HTTP. An attacker on that network can"
               + " forge tokens with full access. Use an https URL.");
     }
-  }
-
-  /** Creates the authentication of mode "jwt". Throws {@link SecuritySettingsException}. */
-  public AuthenticationManager jwtAuthenticator(IssuerMonitor monitor) {
-    checkNoTokens();
-    return new TrustedIssuers(security).authenticator(clock, monitor);
   }
 
   /**
@@ -116,14 +108,14 @@ public record AccessRules(
   }
 
   private void checkNoJwt() {
-    if (security.jwt() != null || !security.issuers().isEmpty()) {
+    if (security.hasIssuer()) {
       throw new SecuritySettingsException(
           "There are settings below "
               + (security.jwt() == null ? TrustedIssuers.PREFIX : JwtSettings.PREFIX)
               + ", but varve.security.mode is "
               + modeText()
               + ": they would have no effect.",
-          "Set varve.security.mode to jwt, or remove them.");
+          "Set varve.security.mode to token, or remove them.");
     }
   }
 
@@ -141,8 +133,27 @@ public record AccessRules(
     return security.mode().name().toLowerCase(Locale.ROOT);
   }
 
+  private void checkIssuers() {
+    if (security.mode() == SecurityProperties.Mode.JWT && !security.hasIssuer()) {
+      throw new SecuritySettingsException(
+          "varve.security.mode is jwt, but no issuer is configured.",
+          "Set varve.security.jwt.issuer-uri and varve.security.jwt.audiences.");
+    }
+    if (security.hasIssuer() && tokens.isEmpty() && security.grants().isEmpty()) {
+      throw new SecuritySettingsException(
+          "There is an issuer, but no grant: all requests would be refused. The claims of a JWT"
+              + " give no rights.",
+          "Give groups or subjects their roles below varve.security.grants; see"
+              + " docs/operate/teams.md.");
+    }
+    Stream.concat(Stream.ofNullable(security.jwt()), security.issuers().values().stream())
+        .forEach(this::logIssuer);
+  }
+
   private void checkTokens() {
-    checkNoJwt();
+    if (tokens.isEmpty() && security.hasIssuer()) {
+      return;
+    }
     if (tokens.isEmpty()) {
       throw new SecuritySettingsException(
           "varve.security.mode is token, but there is no token: all requests would be refused.",
@@ -190,7 +201,7 @@ public record AccessRules(
     return new SecuritySettingsException(
         "varve.security.mode is none, and %s: all clients that can reach it could %s."
             .formatted(listener.where(), listener.risk()),
-        ("Set varve.security.mode (VARVE_SECURITY_MODE) to token and give it tokens, or to jwt, or"
+        ("Set varve.security.mode (VARVE_SECURITY_MODE) to token and give it tokens or grants, or"
                 + " set %s to 127.0.0.1. If something else decides who can reach the service, such"
                 + " as a proxy or a network policy, set varve.security.allow-anonymous"
                 + " (VARVE_SECURITY_ALLOWANONYMOUS) to true.")

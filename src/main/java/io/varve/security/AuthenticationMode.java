@@ -2,7 +2,7 @@ package io.varve.security;
 
 import io.varve.model.StoreErrors;
 import io.varve.security.access.Principal;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.authentication.AuthenticationManager;
 import org.springframework.security.authentication.AuthenticationServiceException;
@@ -29,37 +29,49 @@ public record AuthenticationMode(
   /**
    * Returns the caller that has these credentials, or null. A token takes precedence over a
    * certificate. Throws {@code STORE_UNAVAILABLE} if the token's issuer is unreachable.
+   *
+   * @param onRefusal receives a sentence for the audit log, which quotes nothing of a token
    */
   public @Nullable Identity identify(
-      @Nullable String token, @Nullable ClientCertificate certificate) {
+      @Nullable String token, @Nullable ClientCertificate certificate, Consumer<String> onRefusal) {
     if (!isNeeded()) {
       return Identity.ANONYMOUS;
     }
-    Supplier<@Nullable Principal> owner =
-        token == null ? () -> ownerOf(certificate) : () -> ownerOf(token);
-    Principal principal = owner.get();
+    Principal principal = ownerOf(token, certificate, onRefusal);
     return principal == null
         ? null
-        : new Identity(principal, token == null ? certificate : null, owner);
+        : new Identity(
+            principal,
+            token == null ? certificate : null,
+            () -> ownerOf(token, certificate, _ -> {}));
   }
 
-  private @Nullable Principal ownerOf(@Nullable ClientCertificate certificate) {
-    return certificates == null || certificate == null ? null : certificates.owner(certificate);
-  }
-
-  private @Nullable Principal ownerOf(String token) {
+  private @Nullable Principal ownerOf(
+      @Nullable String token, @Nullable ClientCertificate certificate, Consumer<String> onRefusal) {
     try {
-      return manager != null
-              && !token.isBlank()
-              && manager.authenticate(new BearerTokenAuthenticationToken(token))
-                  instanceof CallerAuthentication known
-          ? known.caller()
-          : null;
-    } catch (AuthenticationServiceException _) {
-      throw StoreErrors.unavailable(
-          "The issuer of the token is unreachable, so the token cannot be verified."
-              + " Try again later.");
-    } catch (AuthenticationException _) {
+      if (manager != null && token != null && !token.isBlank()) {
+        return ((CallerAuthentication)
+                manager.authenticate(new BearerTokenAuthenticationToken(token)))
+            .caller();
+      }
+      if (token != null || certificates == null || certificate == null) {
+        onRefusal.accept("The request has no well-formed token, and no client certificate.");
+        return null;
+      }
+      Principal owner = certificates.owner(certificate);
+      if (owner == null) {
+        onRefusal.accept(
+            "The certificate %s, valid until %s, has no entry or has expired."
+                .formatted(certificate.subject(), certificate.expiresAt()));
+      }
+      return owner;
+    } catch (AuthenticationException e) {
+      onRefusal.accept(String.valueOf(e.getMessage()));
+      if (e instanceof AuthenticationServiceException) {
+        throw StoreErrors.unavailable(
+            "The issuer of the token is unreachable, so the token cannot be verified. Try again"
+                + " later.");
+      }
       return null;
     }
   }

@@ -2,6 +2,7 @@ package io.varve.security;
 
 import io.varve.security.access.Principal;
 import java.time.Instant;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,9 +12,23 @@ import org.jspecify.annotations.Nullable;
  *     TokenAuthenticator#hashOfSubject}
  * @param owner the caller that the token authenticates
  * @param expiresAt when the token expires, or null for never
+ * @param certificateSubject the subject of a certificate; null for a bearer token
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by hand, in constant time
-public record HashedToken(byte[] sha256, Principal owner, @Nullable Instant expiresAt) {
+public record HashedToken(
+    byte[] sha256,
+    Principal owner,
+    @Nullable Instant expiresAt,
+    @Nullable String certificateSubject) {
+  /** Creates a bearer token. */
+  public HashedToken(byte[] sha256, Principal owner, @Nullable Instant expiresAt) {
+    this(sha256, owner, expiresAt, null);
+  }
+
+  String hex() {
+    return HexFormat.of().formatHex(sha256);
+  }
+
   public boolean isExpired(Instant now) {
     return expiresAt != null && !now.isBefore(expiresAt);
   }
@@ -23,7 +38,8 @@ public record HashedToken(byte[] sha256, Principal owner, @Nullable Instant expi
     return new HashedToken(
         sha256,
         owner.limitedTo(other.owner),
-        expiresAt == null || other.isExpired(expiresAt) ? other.expiresAt : expiresAt);
+        expiresAt == null || other.isExpired(expiresAt) ? other.expiresAt : expiresAt,
+        certificateSubject);
   }
 
   @Override

@@ -7,13 +7,14 @@ import com.nimbusds.jose.proc.JWSKeySelector;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import java.util.Date;
-import java.util.List;
 import org.springframework.security.authentication.AuthenticationProvider;
 import org.springframework.security.authentication.AuthenticationServiceException;
+import org.springframework.security.authentication.CredentialsExpiredException;
 import org.springframework.security.core.Authentication;
 import org.springframework.security.oauth2.jwt.Jwt;
 import org.springframework.security.oauth2.jwt.JwtDecoder;
 import org.springframework.security.oauth2.jwt.JwtException;
+import org.springframework.security.oauth2.jwt.JwtValidationException;
 import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
 import org.springframework.security.oauth2.server.resource.InvalidBearerTokenException;
 import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
@@ -45,8 +46,10 @@ final class JwtAuthenticator implements AuthenticationProvider {
         (header, claims, context) -> {
           // An expired token is refused without its issuer, which may not respond.
           Date end = claims.getExpirationTime();
-          boolean isExpired = end != null && validator.isExpired(end.toInstant());
-          return isExpired ? List.of() : keys.selectJWSKeys(header, context);
+          if (end != null && validator.isExpired(end.toInstant())) {
+            throw new CredentialsExpiredException("The JWT has expired.");
+          }
+          return keys.selectJWSKeys(header, context);
         });
     processor.setJWTClaimsSetVerifier((_, _) -> {}); // the validator checks the claims
     var decoder = new NimbusJwtDecoder(processor);
@@ -72,11 +75,20 @@ final class JwtAuthenticator implements AuthenticationProvider {
   private Jwt decode(String token) {
     try {
       return decoder.decode(token);
+    } catch (JwtValidationException e) {
+      throw new InvalidBearerTokenException(
+          "The JWT " + e.getErrors().iterator().next().getDescription() + ".", e);
     } catch (JwtException e) {
-      if (e.getCause() instanceof RemoteKeySourceException) {
-        throw new AuthenticationServiceException("The issuer does not respond.", e);
-      }
-      throw new InvalidBearerTokenException("The token is invalid.", e);
+      throw switch (e.getCause()) {
+        case RemoteKeySourceException _ ->
+            new AuthenticationServiceException("The keys of the issuer cannot be fetched.", e);
+        case CredentialsExpiredException expired -> expired;
+        case null, default ->
+            new InvalidBearerTokenException(
+                "The JWT is malformed, or is not signed with a key of the issuer and an accepted"
+                    + " algorithm.",
+                e);
+      };
     }
   }
 }

@@ -46,19 +46,19 @@ record JwtClaimsValidator(
     Instant begin = token.getNotBefore();
     List<String> claimed = token.getAudience();
     if (end == null) {
-      return "the token never expires";
+      return "never expires";
     }
     if (isExpired(end)) {
-      return "the token has expired";
+      return "has expired";
     }
     if (begin != null && clock.instant().isBefore(begin.minus(skew))) {
-      return "the token is not valid yet";
+      return "is not valid yet";
     }
     if (issuer != null && !issuer.equals(token.getClaimAsString("iss"))) {
-      return "the token is from another issuer";
+      return "is from another issuer";
     }
     return claimed == null || Collections.disjoint(claimed, audiences)
-        ? "the token is for another audience"
+        ? "is for another audience"
         : null;
   }
 }

@@ -1,29 +1,28 @@
 package io.varve.security;
 
-import io.varve.model.Key;
-import io.varve.security.access.Grant;
-import io.varve.security.access.KeyPrefixParser;
+import io.varve.security.access.JwtGrant;
+import io.varve.security.access.JwtGrant.Claim;
+import io.varve.security.access.JwtGrant.Member;
 import io.varve.security.access.Principal;
-import io.varve.security.access.Role;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.oauth2.jwt.Jwt;
 import org.springframework.security.oauth2.server.resource.InvalidBearerTokenException;
 
 /**
- * Derives a {@link Principal} from the claims of a verified token. A malformed claim makes the
- * whole token invalid, because using only a part of the claim could grant more than the issuer
- * intended.
+ * Derives a {@link Principal} from the claims of a verified token. The claims say who the caller
+ * is, and only the grants say what the caller may do.
  *
- * @param settings the names of the claims
- * @param idPrefix the prefix of the ids of this issuer's callers, which no other issuer has
+ * @param issuer the name of an additional issuer, or null
+ * @param grants supplies the grants that are in effect, of all issuers
  */
-record JwtPrincipalMapper(JwtSettings settings, String idPrefix) {
+record JwtPrincipalMapper(
+    @Nullable String issuer, String groupsClaim, Supplier<List<JwtGrant>> grants) {
   private static final int MAX_NAME_LENGTH = 256;
 
   /**
@@ -31,31 +30,49 @@ record JwtPrincipalMapper(JwtSettings settings, String idPrefix) {
    * no owner or are malformed.
    */
   Principal principal(Jwt token) {
-    String name = name(token);
-    List<Key> prefixes = prefixes(token, settings.prefixesClaim());
-    if (prefixes == null && settings.prefixesRequired()) {
-      prefixes = List.of();
+    String subject = name(token, "sub");
+    if (subject == null) {
+      throw new InvalidBearerTokenException(
+          "The claim sub must be a name of 1 to " + MAX_NAME_LENGTH + " visible characters.");
     }
-    List<Key> writePrefixes = within(prefixes, prefixes(token, settings.writePrefixesClaim()));
-    return new Principal(idPrefix + name, name, Grant.of(roles(token), prefixes, writePrefixes));
+    Object claim = find(token.getClaims(), groupsClaim);
+    List<String> groups = claim instanceof String one ? List.of(one) : texts(claim, groupsClaim);
+    // Many issuers let a person enter any address, so only a verified address identifies them.
+    String email =
+        "true".equals(token.getClaimAsString("email_verified")) ? name(token, "email") : null;
+    List<Member> claimed = new ArrayList<>(List.of(new Member(Claim.SUBJECT, subject)));
+    groups.forEach(group -> claimed.add(new Member(Claim.GROUP, group)));
+    if (email != null) {
+      claimed.add(new Member(Claim.EMAIL, email));
+    }
+    List<JwtGrant> own =
+        grants.get().stream().filter(grant -> grant.appliesTo(issuer, claimed)).toList();
+    String id = qualified("jwt", subject);
+    if (email != null) {
+      return Principal.ofJwt(id, email, qualified("user", email), groups, own);
+    }
+    String chosen =
+        Stream.of("preferred_username", "email", "name")
+            .map(each -> name(token, each))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(subject);
+    return Principal.ofJwt(
+        id, chosen, chosen.equals(subject) ? id : id + " (" + chosen + ")", groups, own);
   }
 
-  /**
-   * Returns the owner's name. It is written to logs, so it must be one line of visible characters.
-   */
-  private String name(Jwt token) {
-    if (token.getClaims().get(settings.principalClaim()) instanceof String name
-        && !name.isBlank()
-        && name.length() <= MAX_NAME_LENGTH
-        && name.codePoints().allMatch(JwtPrincipalMapper::isVisible)) {
-      return name;
-    }
-    throw new InvalidBearerTokenException(
-        "The claim "
-            + settings.principalClaim()
-            + " must be a name of 1 to "
-            + MAX_NAME_LENGTH
-            + " visible characters.");
+  private String qualified(String kind, String name) {
+    return kind + (issuer == null ? "" : "/" + issuer) + ":" + name;
+  }
+
+  /** Returns a claim if it is one line of visible characters, which a log can show. */
+  private static @Nullable String name(Jwt token, String claim) {
+    return token.getClaims().get(claim) instanceof String name
+            && !name.isBlank()
+            && name.length() <= MAX_NAME_LENGTH
+            && name.codePoints().allMatch(JwtPrincipalMapper::isVisible)
+        ? name
+        : null;
   }
 
   private static boolean isVisible(int character) {
@@ -69,52 +86,6 @@ record JwtPrincipalMapper(JwtSettings settings, String idPrefix) {
           false;
       default -> true;
     };
-  }
-
-  /** Returns the roles that Varve knows. Other roles may be meant for other services. */
-  private Set<Role> roles(Jwt token) {
-    String name = settings.rolesClaim();
-    Object claim = find(token.getClaims(), name);
-    List<String> names =
-        claim instanceof String text ? List.of(text.split(" ", -1)) : texts(claim, name);
-    String prefix = Objects.requireNonNullElse(settings.rolesPrefix(), "");
-    Set<Role> roles = EnumSet.noneOf(Role.class);
-    for (String each : names) {
-      Role role = each.startsWith(prefix) ? Role.of(each.substring(prefix.length())) : null;
-      if (role != null) {
-        roles.add(role);
-      }
-    }
-    return roles;
-  }
-
-  /** Returns the key prefixes in a claim, or null if the token does not have the claim. */
-  private static @Nullable List<Key> prefixes(Jwt token, String name) {
-    Object claim = find(token.getClaims(), name);
-    if (claim == null) {
-      return null;
-    }
-    List<Key> prefixes = new ArrayList<>();
-    for (String text : claim instanceof String one ? List.of(one) : texts(claim, name)) {
-      try {
-        prefixes.add(KeyPrefixParser.parse(text));
-      } catch (IllegalArgumentException e) {
-        throw new InvalidBearerTokenException(
-            "A prefix in the claim " + name + " " + e.getMessage());
-      }
-    }
-    return prefixes;
-  }
-
-  /** Returns the write prefixes within {@code prefixes}, because writers must be able to read. */
-  private static @Nullable List<Key> within(
-      @Nullable List<Key> prefixes, @Nullable List<Key> writePrefixes) {
-    if (prefixes == null || writePrefixes == null) {
-      return writePrefixes;
-    }
-    return writePrefixes.stream()
-        .filter(key -> prefixes.stream().anyMatch(key::startsWith))
-        .toList();
   }
 
   private static List<String> texts(@Nullable Object claim, String name) {

@@ -4,6 +4,8 @@ import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.proc.JWSKeySelector;
 import com.nimbusds.jose.proc.JWSVerificationKeySelector;
 import com.nimbusds.jose.proc.SecurityContext;
+import io.varve.security.oidc.IssuerClient;
+import io.varve.security.oidc.IssuerKeys;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -30,15 +32,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param publicKeyLocation PEM file with the issuer's public key, used instead of a key set
  * @param audiences accepted audiences. A token must name at least one of these audiences
  * @param algorithms accepted signature algorithms: RS256 to RS512, PS256 to PS512, ES256 to ES512
- * @param principalClaim claim that identifies the caller
- * @param rolesClaim claim that contains the caller's roles. Use dots to name a nested claim
- * @param rolesPrefix prefix that marks Varve's roles in the roles claim. Roles without this prefix
- *     are ignored
- * @param prefixesClaim claim that contains the key prefixes to which the caller is limited
- * @param writePrefixesClaim claim that contains the key prefixes that a writer may write, if the
- *     writer may write fewer keys than it may read
- * @param prefixesRequired whether a token needs the prefixes claim to access keys. If false, a
- *     token without that claim may access all keys
+ * @param groupsClaim claim that contains the caller's groups. Use dots to name a nested claim
+ * @param clientId id of the public OpenID Connect client with which people sign in to the console
+ *     and the command line. The id is also an accepted audience
  */
 public record JwtSettings(
     @Nullable String issuerUri,
@@ -46,12 +42,8 @@ public record JwtSettings(
     @Nullable String publicKeyLocation,
     @DefaultValue List<String> audiences,
     @DefaultValue({"RS256", "ES256"}) List<String> algorithms,
-    @DefaultValue("sub") String principalClaim,
-    @DefaultValue("roles") String rolesClaim,
-    @Nullable String rolesPrefix,
-    @DefaultValue("varve_prefixes") String prefixesClaim,
-    @DefaultValue("varve_write_prefixes") String writePrefixesClaim,
-    @DefaultValue("true") boolean prefixesRequired) {
+    @DefaultValue("groups") String groupsClaim,
+    @Nullable String clientId) {
   static final String PREFIX = SecurityProperties.PREFIX + ".jwt";
 
   private static final String ALGORITHMS =
@@ -68,7 +60,7 @@ public record JwtSettings(
    */
   void check(String prefix) {
     checkKeys(prefix);
-    if (audiences.isEmpty() || audiences.stream().anyMatch(String::isBlank)) {
+    if (acceptedAudiences().isEmpty() || acceptedAudiences().stream().anyMatch(String::isBlank)) {
       throw new SecuritySettingsException(
           "The setting "
               + prefix
@@ -84,10 +76,14 @@ public record JwtSettings(
               + " signature, or with a shared secret, the origin of a token cannot be proved.",
           "Use one or more of " + ALGORITHMS + ".");
     }
-    if (Stream.of(principalClaim, rolesClaim, prefixesClaim, writePrefixesClaim)
-        .anyMatch(String::isBlank)) {
+    if (clientId != null && issuerUri == null) {
       throw new SecuritySettingsException(
-          "One of the *-claim settings below " + prefix + " is blank.",
+          "The setting " + prefix + ".client-id needs issuer-uri.",
+          "Set issuer-uri to the URL of your OpenID provider.");
+    }
+    if (groupsClaim.isBlank()) {
+      throw new SecuritySettingsException(
+          "The setting " + prefix + ".groups-claim is blank.",
           "Set it to the name of a claim, or remove it for the default.");
     }
   }
@@ -97,7 +93,7 @@ public record JwtSettings(
     checkAddress(prefix + ".jwk-set-uri", jwkSetUri);
     if (issuerUri == null && jwkSetUri == null && publicKeyLocation == null) {
       throw new SecuritySettingsException(
-          "varve.security.mode is jwt, but no issuer is configured.",
+          "There are settings below " + prefix + ", but no issuer is configured.",
           "Set " + prefix + ".issuer-uri, or jwk-set-uri, or public-key-location.");
     }
     if (jwkSetUri != null && publicKeyLocation != null) {
@@ -164,23 +160,25 @@ public record JwtSettings(
         .orElseThrow();
   }
 
-  /**
-   * Creates the authentication of callers. Call after {@link #check}; does not contact the issuer
-   * yet.
-   */
-  JwtAuthenticator authenticator(
-      String prefix, String idPrefix, InstantSource clock, IssuerMonitor monitor) {
+  List<String> acceptedAudiences() {
+    return Stream.concat(audiences.stream(), Stream.ofNullable(clientId)).distinct().toList();
+  }
+
+  JwtClaimsValidator validator(InstantSource clock) {
+    return new JwtClaimsValidator(issuerUri, Set.copyOf(acceptedAudiences()), CLOCK_SKEW, clock);
+  }
+
+  /** Returns the keys of the issuer. Call after {@link #check}; does not contact the issuer yet. */
+  JWSKeySelector<SecurityContext> keys(String prefix, IssuerMonitor monitor) {
     Set<JWSAlgorithm> accepted = new HashSet<>();
     algorithms.forEach(name -> accepted.add(JWSAlgorithm.parse(name)));
-    URI keys = jwkSetUri == null ? null : URI.create(jwkSetUri);
-    return new JwtAuthenticator(
-        publicKeyLocation == null
-            ? new JWSVerificationKeySelector<>(
-                accepted,
-                monitor.add(new JwksCache(new JwksFetcher(issuerUri, keys), System::nanoTime)))
-            : onlyKey(PublicKeyFile.read(publicKeyLocation, prefix), accepted),
-        new JwtClaimsValidator(issuerUri, new HashSet<>(audiences), CLOCK_SKEW, clock),
-        new JwtPrincipalMapper(this, idPrefix));
+    if (publicKeyLocation != null) {
+      return onlyKey(PublicKeyFile.read(publicKeyLocation, prefix), accepted);
+    }
+    var issuer = new IssuerClient(Objects.requireNonNull(issuerUri));
+    URI url = jwkSetUri == null ? null : URI.create(jwkSetUri);
+    return new JWSVerificationKeySelector<>(
+        accepted, monitor.add(new IssuerKeys(() -> issuer.fetchKeys(url), System::nanoTime)));
   }
 
   /**

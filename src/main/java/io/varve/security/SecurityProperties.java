@@ -13,18 +13,23 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Settings of authentication and authorization. {@link AccessRules} checks these settings, and
  * {@link UnknownPropertyCheck} rejects unknown keys.
  *
- * @param mode how clients authenticate: "none", "token" or "jwt"
+ * @param mode whether clients authenticate: "none", or "token" for tokens, JWTs and client
+ *     certificates. The mode "jwt" is "token" with a required issuer
  * @param allowAnonymous whether the server may listen on an address other than loopback although
  *     varve.security.mode is "none"
- * @param reloadInterval how often the tokens are reloaded from the configuration files. With 0,
- *     they are never reloaded
+ * @param reloadInterval how often the tokens, grants and secret prefixes are reloaded from the
+ *     configuration files. With 0, they are never reloaded
  * @param allowedOrigins origins of the web pages that may call the API from a browser (CORS), such
  *     as "https://app.example"
  * @param allowedHosts additional host names by which clients may call the server if
  *     varve.security.mode is "none", such as "varve.example.com" or "*.example.com"
  * @param tokens accepted tokens, by name. Each token has the settings sha256, roles, prefixes,
  *     write-prefixes, expires-at and certificate-subject
- * @param jwt the issuer and the claims of mode "jwt"
+ * @param grants rights of people and other owners of JWTs, by name. Each grant has the settings
+ *     groups, subjects, emails, issuer, roles, prefixes and write-prefixes
+ * @param secretPrefixes key prefixes whose values the console and the command line hide until they
+ *     are asked to reveal them. A mask is no access control
+ * @param jwt the issuer of JWTs
  * @param issuers additional JWT issuers, by name. Each issuer has the same settings as
  *     varve.security.jwt
  * @param forwarders certificate subjects of the cluster's nodes, by name. Only these nodes may
@@ -38,6 +43,8 @@ public record SecurityProperties(
     @DefaultValue List<String> allowedOrigins,
     @DefaultValue List<String> allowedHosts,
     @DefaultValue Map<String, TokenSettings> tokens,
+    @DefaultValue Map<String, GrantSettings> grants,
+    @DefaultValue List<String> secretPrefixes,
     @Nullable @NestedConfigurationProperty JwtSettings jwt,
     @DefaultValue Map<String, JwtSettings> issuers,
     @DefaultValue Map<String, String> forwarders) {
@@ -65,13 +72,18 @@ public record SecurityProperties(
     }
   }
 
+  /** Whether any JWTs are accepted. */
+  public boolean hasIssuer() {
+    return jwt != null || !issuers.isEmpty();
+  }
+
   /** The credentials that a request must present. */
   public enum Mode {
     /** No credentials. */
     NONE,
-    /** A token. */
+    /** A token, a JSON Web Token or a client certificate. */
     TOKEN,
-    /** A JSON Web Token. */
+    /** The credentials of {@link #TOKEN}. An issuer must be configured. */
     JWT
   }
 }

@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.authentication.AuthenticationProvider;
+import org.springframework.security.authentication.CredentialsExpiredException;
 import org.springframework.security.core.Authentication;
 import org.springframework.security.oauth2.server.resource.InvalidBearerTokenException;
 import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
@@ -51,14 +52,21 @@ public final class TokenAuthenticator implements AuthenticationProvider {
   @Override
   public Authentication authenticate(Authentication presented) {
     String token = ((BearerTokenAuthenticationToken) presented).getToken();
-    Principal owner = owner(sha256(token.getBytes(StandardCharsets.UTF_8)));
+    Principal owner = ownerOf(token);
     if (owner == null) {
-      throw new InvalidBearerTokenException("This token is not known.");
+      throw new InvalidBearerTokenException("The token is not known.");
     }
     return new CallerAuthentication(owner);
   }
 
-  /** Returns the owner of a hash, or null. Its timing reveals nothing about the known tokens. */
+  @Nullable Principal ownerOf(String token) {
+    return owner(sha256(token.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /**
+   * Returns the owner of a hash, or null. Throws {@link CredentialsExpiredException}. Its timing
+   * reveals nothing about the known tokens.
+   */
   @Nullable Principal owner(byte[] presented) {
     HashedToken found = null;
     for (HashedToken known : tokens) {
@@ -66,7 +74,10 @@ public final class TokenAuthenticator implements AuthenticationProvider {
         found = known; // no break: the time must not depend on the match
       }
     }
-    return found == null || found.isExpired(clock.instant()) ? null : found.owner();
+    if (found != null && found.isExpired(clock.instant())) {
+      throw new CredentialsExpiredException("The entry " + found.owner().id() + " has expired.");
+    }
+    return found == null ? null : found.owner();
   }
 
   /**

@@ -1,24 +1,19 @@
 package io.varve.security;
 
-import io.varve.model.Key;
-import io.varve.security.access.Grant;
-import io.varve.security.access.KeyPrefixParser;
 import io.varve.security.access.Principal;
 import io.varve.security.access.Role;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A token of mode "token", as the operator wrote it. All components are plain text without
+ * A token or a certificate, as the operator wrote it. All components are plain text without
  * constraints, because a message of a {@code ValueCheck} or of a conversion would print the value,
  * which may be the token itself, written in the wrong place.
  *
@@ -49,51 +44,57 @@ public record TokenSettings(
   private static final String HOW_TO_HASH =
       "Set it to the output of this command, up to the first space: printf %s"
           + " \"$TOKEN\" | sha256sum";
-  private static final String HOW_TO_LIMIT =
-      "Write each prefix as text, such as users/, or as base64url of bytes,"
-          + " such as b64:AAE. If you need no such limit, leave the setting out.";
 
   /**
    * Returns one entry for each hash; throws {@link SecuritySettingsException} if the settings are
    * not valid.
    */
   List<HashedToken> toHashedTokens(String name, long maxPrefixBytes) {
-    List<byte[]> hashes = new ArrayList<>();
-    if (sha256 != null || certificateSubject == null) {
-      hashes.addAll(hashes(setting(name, "sha256")));
-    }
+    List<byte[]> hashes =
+        sha256 != null || certificateSubject == null ? hashes(setting(name, "sha256")) : List.of();
+    var owner =
+        new Principal("token:" + name, name, rights().parse(setting(name, ""), maxPrefixBytes));
+    Instant expiry = expiry(setting(name, "expires-at"));
+    List<HashedToken> all = new ArrayList<>();
+    hashes.forEach(hash -> all.add(new HashedToken(hash, owner, expiry)));
     if (certificateSubject != null) {
       String subject =
           ClientCertificate.parseSubject(setting(name, "certificate-subject"), certificateSubject);
-      hashes.add(TokenAuthenticator.hashOfSubject(subject));
+      all.add(
+          new HashedToken(
+              TokenAuthenticator.hashOfSubject(subject),
+              owner.withAuthor("cert:" + name),
+              expiry,
+              subject));
     }
-    Set<Role> roles = parsedRoles(setting(name, "roles"));
-    List<Key> prefixes =
-        parsedPrefixes(setting(name, "prefixes"), prefixes(), roles, maxPrefixBytes);
-    List<Key> writePrefixes =
-        parsedPrefixes(setting(name, "write-prefixes"), writePrefixes(), roles, maxPrefixBytes);
-    checkWritePrefixes(setting(name, "write-prefixes"), roles, prefixes, writePrefixes);
-    Principal owner =
-        new Principal("token:" + name, name, Grant.of(roles, prefixes, writePrefixes));
-    Instant expiry = expiry(setting(name, "expires-at"));
-    return hashes.stream().map(hash -> new HashedToken(hash, owner, expiry)).toList();
+    return List.copyOf(all);
+  }
+
+  private RightsSettings rights() {
+    return new RightsSettings(roles, prefixes, writePrefixes);
   }
 
   /** Describes what the owner may do, for the log. The settings must be valid. */
   String describe() {
-    String all = parsedRoles("roles").stream().map(Role::text).collect(Collectors.joining(", "));
+    String all =
+        rights().parsedRoles("roles").stream().map(Role::text).collect(Collectors.joining(", "));
     return prefixes == null && writePrefixes == null ? all : all + "; some keys";
   }
 
-  /** Whether these settings, which may have a mistake elsewhere, clearly no longer list a hash. */
-  boolean omits(byte[] hash) {
-    return certificateSubject == null
-        && sha256 != null
-        && sha256.stream()
-            .allMatch(
-                text ->
-                    SHA256.matcher(text).matches()
-                        && !text.equalsIgnoreCase(HexFormat.of().formatHex(hash)));
+  /**
+   * Whether these settings, which may have mistakes, still list the hash or the subject of a token.
+   */
+  boolean lists(HashedToken token) {
+    if (token.certificateSubject() == null) {
+      return sha256 != null && sha256.stream().anyMatch(token.hex()::equalsIgnoreCase);
+    }
+    try {
+      return certificateSubject != null
+          && ClientCertificate.parseSubject("certificate-subject", certificateSubject)
+              .equals(token.certificateSubject());
+    } catch (SecuritySettingsException _) {
+      return false;
+    }
   }
 
   private static String setting(String name, String property) {
@@ -129,85 +130,6 @@ public record TokenSettings(
           HOW_TO_HASH);
     }
     return hash;
-  }
-
-  private Set<Role> parsedRoles(String setting) {
-    if (roles == null || roles.isEmpty()) {
-      throw new SecuritySettingsException(
-          "The setting " + setting + " names no role, so the token could do nothing.",
-          "Give it one or more of " + SecurityProperties.ROLES + ".");
-    }
-    Set<Role> parsed = EnumSet.noneOf(Role.class);
-    for (String name : roles) {
-      Role role = Role.of(name);
-      if (role == null) {
-        throw new SecuritySettingsException(
-            "The setting " + setting + " names a role that is not known.",
-            "The roles are " + SecurityProperties.ROLES + ", in lower case.");
-      }
-      parsed.add(role);
-    }
-    return parsed;
-  }
-
-  /** Returns the prefixes, or null if there is no limit. An empty setting is refused. */
-  private static @Nullable List<Key> parsedPrefixes(
-      String setting, @Nullable List<String> prefixes, Set<Role> roles, long maxBytes) {
-    if (prefixes == null) {
-      return null;
-    }
-    if (prefixes.isEmpty()) {
-      throw new SecuritySettingsException(
-          "The setting " + setting + " is present but empty.", HOW_TO_LIMIT);
-    }
-    if (roles.stream().noneMatch(Role::appliesToKeys)) {
-      throw new SecuritySettingsException(
-          "The setting "
-              + setting
-              + " limits the keys of a token, but the roles of that token give no access"
-              + " to keys.",
-          "Remove it, or give the token the role reader or writer.");
-    }
-    return prefixes.stream().map(prefix -> parsedPrefix(setting, prefix, maxBytes)).toList();
-  }
-
-  private static Key parsedPrefix(String setting, String text, long maxBytes) {
-    try {
-      Key prefix = KeyPrefixParser.parse(text);
-      if (prefix.length() <= maxBytes) {
-        return prefix;
-      }
-    } catch (IllegalArgumentException e) {
-      throw new SecuritySettingsException(
-          "The setting " + setting + " has a prefix that " + e.getMessage() + ".", HOW_TO_LIMIT);
-    }
-    throw new SecuritySettingsException(
-        "The setting " + setting + " has a prefix that is longer than any key may be.",
-        "Shorten it: a key has up to " + maxBytes + " bytes (varve.limits.key-bytes).");
-  }
-
-  private static void checkWritePrefixes(
-      String setting,
-      Set<Role> roles,
-      @Nullable List<Key> prefixes,
-      @Nullable List<Key> writePrefixes) {
-    if (writePrefixes == null) {
-      return;
-    }
-    if (!roles.contains(Role.WRITER)) {
-      throw new SecuritySettingsException(
-          "The setting " + setting + " needs the role writer, which the token lacks.",
-          "Give it the role writer, or remove the setting.");
-    }
-    if (prefixes != null
-        && !writePrefixes.stream().allMatch(key -> prefixes.stream().anyMatch(key::startsWith))) {
-      throw new SecuritySettingsException(
-          "The setting "
-              + setting
-              + " has a prefix outside of the prefixes that the token may read.",
-          "A token must be able to read the keys that it writes. Add the prefix to"
-              + " the setting prefixes, or remove it from write-prefixes.");
-    }
   }
 
   private @Nullable Instant expiry(String setting) {

@@ -1,100 +1,125 @@
 package io.varve.security;
 
+import com.nimbusds.jose.proc.JWSKeySelector;
+import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jwt.SignedJWT;
+import io.varve.security.access.Principal;
+import io.varve.security.oidc.IssuerClient;
+import io.varve.security.oidc.SignIn;
 import java.text.ParseException;
-import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.authentication.AuthenticationManager;
 import org.springframework.security.oauth2.server.resource.InvalidBearerTokenException;
 import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
 
-/** The issuers whose JSON Web Tokens are accepted. Immutable. */
-final class TrustedIssuers {
+/** The issuers whose JSON Web Tokens are accepted. Thread-safe. */
+public final class TrustedIssuers {
   /*
-   * The claim "iss" of a token only selects an issuer. That issuer's own keys and conditions then
-   * verify the token, so one issuer cannot sign for another. The id of a caller has the name of the
-   * issuer before the first colon, where no subject can put it.
+   * The claim "iss" of a token only selects an issuer. That issuer's own keys and conditions then verify
+   * the token, so one issuer cannot sign for another. The id of a caller has the name of the issuer
+   * before the first colon, where no subject can put it.
    */
 
   static final String PREFIX = SecurityProperties.PREFIX + ".issuers";
 
-  private final List<Issuer> all = new ArrayList<>();
+  /** By issuer-uri. The key null stands for a sole issuer that is known only by its public key. */
+  private final Map<@Nullable String, JwtAuthenticator> byUri = new HashMap<>();
 
-  private record Issuer(String prefix, String idPrefix, JwtSettings settings) {
-    JwtAuthenticator authenticator(InstantSource clock, IssuerMonitor monitor) {
-      return settings.authenticator(prefix, idPrefix, clock, monitor);
-    }
-  }
+  private final AccessRules rules;
+  private final AccessList access;
+  private final IssuerMonitor monitor;
+  private @Nullable SignIn signIn;
 
   /**
-   * Throws {@link SecuritySettingsException} if there is no issuer, or if the settings of an issuer
+   * Contacts no issuer yet. Throws {@link SecuritySettingsException} if the settings of an issuer
    * are invalid.
    */
-  TrustedIssuers(SecurityProperties security) {
+  public TrustedIssuers(AccessRules rules, AccessList access, IssuerMonitor monitor) {
+    this.rules = rules;
+    this.access = access;
+    this.monitor = monitor;
+    SecurityProperties security = rules.security();
+    if (security.mode() == SecurityProperties.Mode.NONE) {
+      return;
+    }
     if (security.jwt() != null) {
-      all.add(new Issuer(JwtSettings.PREFIX, "jwt:", security.jwt()));
+      add(null, JwtSettings.PREFIX, security.jwt());
     }
     security
         .issuers()
         .forEach(
             (name, settings) -> {
               TokenTable.checkName(PREFIX, name);
-              all.add(new Issuer(PREFIX + "." + name, "jwt/" + name + ":", settings));
+              add(name, PREFIX + "." + name, settings);
             });
-    if (all.isEmpty()) {
+  }
+
+  private void add(@Nullable String name, String prefix, JwtSettings settings) {
+    settings.check(prefix);
+    String uri = settings.issuerUri();
+    if (!rules.security().issuers().isEmpty() && (uri == null || byUri.containsKey(uri))) {
       throw new SecuritySettingsException(
-          "varve.security.mode is jwt, but no issuer is configured.",
-          "Set varve.security.jwt.issuer-uri and varve.security.jwt.audiences.");
+          "The setting " + prefix + ".issuer-uri is missing, or another issuer has it.",
+          "Give each issuer its own issuer-uri, exactly as its tokens name it.");
     }
-    Set<String> uris = new HashSet<>();
-    for (Issuer issuer : all) {
-      issuer.settings().check(issuer.prefix());
-      String uri = issuer.settings().issuerUri();
-      if (!security.issuers().isEmpty() && (uri == null || !uris.add(uri))) {
+    JWSKeySelector<SecurityContext> keys = settings.keys(prefix, monitor);
+    byUri.put(
+        uri,
+        new JwtAuthenticator(
+            keys,
+            settings.validator(rules.clock()),
+            new JwtPrincipalMapper(name, settings.groupsClaim(), access::grants)));
+    if (settings.clientId() != null) {
+      if (signIn != null) {
         throw new SecuritySettingsException(
-            "The setting " + issuer.prefix() + ".issuer-uri is missing, or another issuer has it.",
-            "Give each issuer its own issuer-uri, exactly as its tokens name it.");
+            "Several issuers have a client-id, but people can sign in with only one issuer.",
+            "Move " + prefix + ".client-id to the audiences of that issuer.");
       }
+      signIn =
+          new SignIn(
+              new IssuerClient(Objects.requireNonNull(uri)),
+              settings.clientId(),
+              keys,
+              rules.clock());
     }
   }
 
-  List<JwtSettings> settings() {
-    return all.stream().map(Issuer::settings).toList();
+  /** Returns the sign-in of people, or null if no issuer has a client id. */
+  public @Nullable SignIn signIn() {
+    return signIn;
   }
 
-  /** Creates the authentication of callers. Does not contact an issuer yet. */
-  AuthenticationManager authenticator(InstantSource clock, IssuerMonitor monitor) {
-    if (all.size() == 1) {
-      return all.getFirst().authenticator(clock, monitor)::authenticate;
-    }
-    Map<String, JwtAuthenticator> byUri = new HashMap<>();
-    for (Issuer issuer : all) {
-      byUri.put(
-          Objects.requireNonNull(issuer.settings().issuerUri()),
-          issuer.authenticator(clock, monitor));
+  /**
+   * Returns the authentication of all bearer tokens. A token that {@code tokens} knows never
+   * depends on an issuer.
+   */
+  public AuthenticationManager after(TokenAuthenticator tokens) {
+    if (byUri.isEmpty()) {
+      return tokens::authenticate;
     }
     return presented -> {
-      JwtAuthenticator authenticator =
-          byUri.get(claimedIssuer((BearerTokenAuthenticationToken) presented));
-      if (authenticator == null) {
-        throw new InvalidBearerTokenException("The issuer of this token is not known.");
-      }
-      return authenticator.authenticate(presented);
+      String token = ((BearerTokenAuthenticationToken) presented).getToken();
+      Principal owner = tokens.ownerOf(token);
+      return owner == null
+          ? issuerOf(token).authenticate(presented)
+          : new CallerAuthentication(owner);
     };
   }
 
-  private static @Nullable String claimedIssuer(BearerTokenAuthenticationToken presented) {
+  private JwtAuthenticator issuerOf(String token) {
+    JwtAuthenticator issuer;
     try {
-      return SignedJWT.parse(presented.getToken()).getJWTClaimsSet().getIssuer();
-    } catch (ParseException | RuntimeException _) {
-      return null; // any text can arrive here
+      issuer =
+          byUri.getOrDefault(SignedJWT.parse(token).getJWTClaimsSet().getIssuer(), byUri.get(null));
+    } catch (ParseException | RuntimeException _) { // any text can arrive here
+      throw new InvalidBearerTokenException("The token is not known, and is not a signed JWT.");
     }
+    if (issuer == null) {
+      throw new InvalidBearerTokenException("The JWT is from another issuer.");
+    }
+    return issuer;
   }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cluster.model.NodeProfile;
 import io.varve.config.settings.SharedSettings;
+import io.varve.security.AccessList;
+import io.varve.security.SecurityProperties;
 import io.varve.security.TestCertificate;
 import io.varve.security.TokenAuthenticator;
 import io.varve.security.TokenSettings;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemContent;
 import org.springframework.boot.ssl.pem.PemSslStore;
@@ -35,7 +38,12 @@ final class LocalNodeProfileTest {
             .withProperty("varve.etcd.enabled", "true")
             .withProperty("varve.evm.enabled", "true")
             .withProperty(setting, value);
-    return new LocalNodeProfile(SharedSettings.of(environment), tokens);
+    return new LocalNodeProfile(
+        SharedSettings.of(environment),
+        new AccessList(
+            Binder.get(environment).bindOrCreate("varve.security", SecurityProperties.class),
+            tokens,
+            100));
   }
 
   @ParameterizedTest

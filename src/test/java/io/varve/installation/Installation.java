@@ -9,6 +9,7 @@ import io.varve.Nginx;
 import io.varve.ServerProcess;
 import io.varve.aging.Account;
 import io.varve.aging.AgedStore;
+import io.varve.backup.encryption.Keyset;
 import io.varve.client.VarveClient;
 import io.varve.testing.FreePorts;
 import java.io.IOException;
@@ -35,6 +36,18 @@ public final class Installation implements AutoCloseable {
 
   static final Path EXAMPLE = Path.of("docs", "examples", "installation");
 
+  /** What docs/operate/teams.md adds to the cluster. */
+  private static final String TEAMS =
+      """
+      varve.backup.keyset-file: %s
+      varve.security.jwt: {issuer-uri: "%s", client-id: varve}
+      varve.security.grants:
+        platform: {groups: [platform], roles: [admin, writer]}
+        pay: {groups: [payments], roles: [writer], prefixes: [pay/, shared/], write-prefixes: [pay/]}
+        web: {groups: [web], roles: [writer], prefixes: [web/, shared/], write-prefixes: [web/]}
+      varve.security.secret-prefixes: [pay/secrets/, web/secrets/]
+      """;
+
   private static final String HOST = "127.0.0.1";
 
   private final List<Integer> apiPorts = FreePorts.find(NODES.size());
@@ -44,6 +57,7 @@ public final class Installation implements AutoCloseable {
   private final Path directory;
   private final String sharedSettings;
   private @Nullable Nginx nginx;
+  private @Nullable IdentityProvider provider;
   private List<Integer> clusterPorts = FreePorts.find(NODES.size());
   private int launches;
 
@@ -69,6 +83,8 @@ public final class Installation implements AutoCloseable {
 
   private void install() throws IOException {
     createCertificates();
+    Files.writeString(keyset(), Keyset.withNewKey(null));
+    provider = new IdentityProvider(directory, url().toString());
     nginx = Nginx.start(directory, proxyPort, localized("nginx.conf"));
     AgedStore.copyTo(dataDirectory("n1"));
     for (String id : NODES) {
@@ -119,7 +135,10 @@ public final class Installation implements AutoCloseable {
     Path home = Files.createDirectories(directory.resolve(id));
     Files.writeString(
         home.resolve("application.yml"),
-        localized("application.yml") + sharedSettings + String.join("\n", settings));
+        localized("application.yml")
+            + TEAMS.formatted(keyset(), provider().uri())
+            + sharedSettings
+            + String.join("\n", settings));
     launches++;
     nodes.put(
         id,
@@ -153,6 +172,15 @@ public final class Installation implements AutoCloseable {
 
   public ServerProcess node(String id) {
     return Objects.requireNonNull(nodes.get(id), id);
+  }
+
+  public IdentityProvider provider() {
+    return Objects.requireNonNull(provider);
+  }
+
+  /** The file with the keys of the backup. */
+  public Path keyset() {
+    return directory.resolve("keyset.json");
   }
 
   /** Waits for a leader, and returns its id. */
@@ -206,6 +234,9 @@ public final class Installation implements AutoCloseable {
     nodes.values().forEach(ServerProcess::close);
     if (nginx != null) {
       nginx.close();
+    }
+    if (provider != null) {
+      provider.close();
     }
   }
 }

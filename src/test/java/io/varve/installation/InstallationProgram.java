@@ -34,6 +34,9 @@ final class InstallationProgram {
         Path file = Files.writeString(directory.resolve(account.id() + ".env"), variables);
         System.out.println("  source " + file);
       }
+      System.out.printf(
+          "Or unset VARVE_TOKEN, and sign in with any password as a person of %s.%n",
+          directory.resolve("people.json"));
       Thread.sleep(LIFETIME);
     }
   }

@@ -48,6 +48,8 @@ final class AccessRulesTest {
   private static final String ALL = "server.address=0.0.0.0";
   private static final String TOKEN_MODE = "varve.security.mode=token";
   private static final String TOKEN = "varve.security.tokens.app.sha256=" + HASH;
+  private static final String GROUP = "varve.security.grants.pay.groups=payments";
+  private static final String GRANT = "varve.security.grants.pay.roles=reader";
   private static final String ROLES = "varve.security.tokens.app.roles=reader";
 
   private static void run(Consumer<AssertableApplicationContext> test, String... settings) {
@@ -384,12 +386,14 @@ final class AccessRulesTest {
       ALL,
       "varve.security.mode=jwt",
       "varve.security.jwt.issuer-uri=http://issuer.example.com",
-      "varve.security.jwt.audiences=varve,store"
+      "varve.security.jwt.audiences=varve,store",
+      GROUP,
+      GRANT
     };
     assertAccepted(settings);
     assertThat(output)
         .contains(
-            "Access: requests need a JSON Web Token of http://issuer.example.com for [varve,"
+            "Access: requests may have a JSON Web Token of http://issuer.example.com for [varve,"
                 + " store].")
         .contains("Tokens cross the network in plain text")
         .contains("the keys of the issuer come over plain HTTP")
@@ -399,13 +403,16 @@ final class AccessRulesTest {
   }
 
   @Test
-  void settingsOfAnotherMode_areRefused() {
+  void tokensAndIssuers_goTogether_andSettingsWithoutEffectAreRefused() {
     String issuer = "varve.security.jwt.issuer-uri=https://issuer.example.com";
     assertRefused("varve.security.mode is none: they would have no effect", LOOPBACK, issuer);
-    assertRefused(
-        "mode is token: they would have no effect", LOOPBACK, TOKEN_MODE, TOKEN, ROLES, issuer);
     String mode = "varve.security.mode=jwt";
-    assertRefused("mode is jwt: they would have no effect", LOOPBACK, mode, issuer, TOKEN, ROLES);
+    String client = "varve.security.jwt.client-id=varve";
+    assertAccepted(LOOPBACK, TOKEN_MODE, TOKEN, ROLES, issuer, client, GROUP, GRANT);
+    assertAccepted(LOOPBACK, mode, TOKEN, ROLES, issuer, client);
+    assertRefused("but no grant", LOOPBACK, mode, issuer, client);
+    assertRefused("has no members", LOOPBACK, mode, issuer, client, GRANT);
+    assertRefused("an issuer that is not configured", LOOPBACK, GROUP, GRANT);
     assertRefused("no issuer is configured", LOOPBACK, mode);
     assertRefused("audiences is empty", LOOPBACK, mode, issuer);
   }
@@ -414,14 +421,23 @@ final class AccessRulesTest {
   void variablesOfJwt_work() {
     runWithEnvironment(
         Map.of(
-            "VARVE_SECURITY_MODE", "jwt",
-            "VARVE_SECURITY_JWT_ISSUERURI", "https://issuer.example.com",
-            "VARVE_SECURITY_JWT_AUDIENCES", "varve",
-            "VARVE_SECURITY_JWT_PREFIXES_REQUIRED", "false"),
+            "VARVE_SECURITY_MODE",
+            "jwt",
+            "VARVE_SECURITY_JWT_ISSUERURI",
+            "https://issuer.example.com",
+            "VARVE_SECURITY_JWT_AUDIENCES",
+            "varve",
+            "VARVE_SECURITY_JWT_GROUPS_CLAIM",
+            "teams",
+            "VARVE_SECURITY_GRANTS_PAY_GROUPS",
+            "payments",
+            "VARVE_SECURITY_GRANTS_PAY_ROLES",
+            "reader"),
         context -> {
           AccessRules rules = context.getBean(AccessRules.class);
           rules.check();
-          assertThat(Objects.requireNonNull(rules.security().jwt()).prefixesRequired()).isFalse();
+          assertThat(Objects.requireNonNull(rules.security().jwt()).groupsClaim())
+              .isEqualTo("teams");
         });
   }
 
@@ -463,7 +479,7 @@ final class AccessRulesTest {
     String b = "varve.security.issuers.b.";
     String uri = "issuer-uri=https://login.example";
     String audience = "audiences=varve";
-    assertAccepted(mode, a + uri, a + audience);
+    assertAccepted(mode, a + uri, a + audience, GROUP, GRANT, "varve.security.grants.pay.issuer=a");
     assertRefused(a + "audiences is empty", mode, a + uri);
     assertRefused(a + "role-claim is not known", mode, a + uri, a + audience, a + "role-claim=r");
     assertRefused("another issuer has it", mode, a + uri, a + audience, b + uri, b + audience);

@@ -73,6 +73,15 @@ final class JwtIT {
                     "--varve.data-dir=" + temp.resolve(name),
                     "--server.port=0",
                     "--varve.security.mode=jwt",
+                    "--varve.security.grants.read.groups=readers",
+                    "--varve.security.grants.read.roles=reader",
+                    "--varve.security.grants.read.prefixes=a/",
+                    "--varve.security.grants.write.groups=writers",
+                    "--varve.security.grants.write.roles=writer",
+                    "--varve.security.grants.write.prefixes=a/,b64:AP8",
+                    "--varve.security.grants.write.write-prefixes=a/w/",
+                    "--varve.security.grants.admin.subjects=admin",
+                    "--varve.security.grants.admin.roles=admin",
                     "--varve.security.jwt.audiences=" + TestIssuer.AUDIENCE),
                 Arrays.stream(settings))
             .toArray(String[]::new));
@@ -94,10 +103,7 @@ final class JwtIT {
 
   /** Says all that a reader of every key below "a/" needs. */
   private JWTClaimsSet.Builder reader() {
-    return issuer
-        .claims("reader")
-        .claim("roles", List.of("reader"))
-        .claim("varve_prefixes", List.of("a/"));
+    return issuer.claims("reader").claim("groups", List.of("readers"));
   }
 
   private static Date in(Duration time) {
@@ -150,9 +156,7 @@ final class JwtIT {
     bad.put("no audience", issuer.sign(reader().audience((String) null).build()));
     bad.put("no subject", issuer.sign(reader().subject(null).build()));
     bad.put("subject of two lines", issuer.sign(reader().subject("reader\nadmin").build()));
-    bad.put("prefixes", issuer.sign(reader().claim("varve_prefixes", 7).build()));
-    bad.put("blank prefix", issuer.sign(reader().claim("varve_prefixes", List.of("")).build()));
-    bad.put("roles", issuer.sign(reader().claim("roles", Map.of("reader", true)).build()));
+    bad.put("groups", issuer.sign(reader().claim("groups", Map.of("reader", true)).build()));
     bad.put("none", new PlainJWT(reader().build()).serialize());
     bad.put("secret", signedWithThePublicKey(key));
     bad.put("weak", TestIssuer.sign(reader().build(), key, JWSAlgorithm.RS512));
@@ -218,16 +222,10 @@ final class JwtIT {
   }
 
   @Test
-  void claims_limitWhatMayBeDone() {
+  void grants_limitWhatMayBeDone() {
     String reader = issuer.sign(reader().build());
     String writer =
-        issuer.sign(
-            issuer
-                .claims("writer")
-                .claim("roles", "writer unknown-role")
-                .claim("varve_prefixes", List.of("a/", "b64:AP8"))
-                .claim("varve_write_prefixes", "a/w/")
-                .build());
+        issuer.sign(issuer.claims("writer").claim("groups", List.of("writers", "unknown")).build());
     assertThat(put("a/w/1", writer).status()).isIn(200, 201);
     assertThat(put("a/1", writer).status()).isEqualTo(403);
     assertThat(get(api, "/v1/kv/a/none", writer)).isEqualTo(404);
@@ -237,17 +235,17 @@ final class JwtIT {
     assertThat(get(api, "/v1/entries?prefix=a/", reader)).isEqualTo(200);
     assertThat(get(api, "/v1/entries", reader)).isEqualTo(403);
     assertThat(get(api, "/v1/status", reader)).isEqualTo(403);
-    String admin = issuer.sign(issuer.claims("admin").claim("roles", List.of("admin")).build());
+    String admin = issuer.sign(issuer.claims("admin").build());
     assertThat(get(api, "/v1/status", admin)).isEqualTo(200);
     assertThat(get(api, "/v1/kv/a/w/1", admin)).isEqualTo(403);
   }
 
   @Test
-  void missingClaims_giveNothing() {
-    String noRoles = issuer.sign(reader().claim("roles", null).build());
-    assertThat(get(api, "/v1/kv/a/none", noRoles)).isEqualTo(403);
-    String noPrefixes = issuer.sign(reader().claim("varve_prefixes", null).build());
-    assertThat(get(api, "/v1/kv/a/none", noPrefixes)).isEqualTo(403);
+  void personWithoutAGrant_learnsOnlyWhoTheyAre() {
+    String stranger = issuer.sign(issuer.claims("new").claim("roles", "admin").build());
+    assertThat(List.of("/v1/kv/a/none", "/v1/limits", "/v1/cluster", "/v1/status", "/v3/api-docs"))
+        .allMatch(path -> get(api, path, stranger) == 403);
+    assertThat(get(api, "/v1/caller", stranger)).isEqualTo(200);
   }
 
   @Test
@@ -258,7 +256,7 @@ final class JwtIT {
     for (int i = 0; i < 50; i++) {
       assertThat(get(api, "/v1/kv/a/none", token)).isEqualTo(401);
     }
-    // Three in ten seconds, and the requests take less than another ten of them.
+    // Two in ten seconds, and the requests take less than another ten of them.
     assertThat(issuer.fetches() - before).isLessThanOrEqualTo(6);
     issuer.addKey(next);
     awaitOpen(token);
@@ -274,9 +272,7 @@ final class JwtIT {
     try (TestIssuer late = TestIssuer.start()) {
       late.fail();
       try (var other = start("late", "--varve.security.jwt.issuer-uri=" + late.uri())) {
-        String token =
-            late.sign(
-                late.claims("x").claim("roles", "reader").claim("varve_prefixes", "a/").build());
+        String token = late.sign(late.claims("x").claim("groups", "readers").build());
         Response response = api(other).get("/v1/kv/a/none", "Authorization", "Bearer " + token);
         assertThat(response.status()).isEqualTo(503);
         assertThat(response.body()).contains("STORE_UNAVAILABLE", "\"retryable\":true");
@@ -303,19 +299,17 @@ final class JwtIT {
             "file",
             "--varve.security.jwt.issuer-uri=" + issuer.uri(),
             "--varve.security.jwt.public-key-location=" + file,
-            "--varve.security.jwt.roles-claim=realm.roles",
-            "--varve.security.jwt.roles-prefix=varve-",
-            "--varve.security.jwt.prefixes-required=false")) {
+            "--varve.security.jwt.groups-claim=realm.roles")) {
       JWTClaimsSet claims =
           issuer
               .claims("reader")
-              .claim("realm", Map.of("roles", List.of("admin", "varve-reader")))
+              .claim("realm", Map.of("roles", List.of("admin", "readers")))
               .build();
       String token = TestIssuer.sign(claims, key, JWSAlgorithm.RS256);
-      assertThat(get(api(other), "/v1/kv/any/key", token)).isEqualTo(404);
+      assertThat(get(api(other), "/v1/kv/a/key", token)).isEqualTo(404);
       assertThat(get(api(other), "/v1/status", token)).as("not of this service").isEqualTo(403);
-      assertThat(get(api(other), "/v1/kv/any/key", issuer.sign(claims))).isEqualTo(401);
-      assertThat(get(api(other), "/v1/kv/any/key", signedWithThePublicKey(key))).isEqualTo(401);
+      assertThat(get(api(other), "/v1/kv/a/key", issuer.sign(claims))).isEqualTo(401);
+      assertThat(get(api(other), "/v1/kv/a/key", signedWithThePublicKey(key))).isEqualTo(401);
     }
   }
 
@@ -327,6 +321,9 @@ final class JwtIT {
                 "both",
                 "--varve.security.jwt.issuer-uri=" + issuer.uri(),
                 "--varve.security.issuers.other.issuer-uri=" + other.uri(),
+                "--varve.security.grants.other.issuer=other",
+                "--varve.security.grants.other.groups=readers",
+                "--varve.security.grants.other.roles=reader",
                 "--varve.security.issuers.other.audiences=" + TestIssuer.AUDIENCE)) {
       Api two = api(both);
       String first = issuer.sign(reader().build());

@@ -5,11 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.security.access.Action;
+import io.varve.security.access.Grant;
+import io.varve.security.access.JwtGrant;
+import io.varve.security.access.JwtGrant.Claim;
+import io.varve.security.access.JwtGrant.Member;
 import io.varve.security.access.Principal;
+import io.varve.security.access.Role;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,30 +29,28 @@ final class JwtPrincipalMapperTest {
   private static final KeyRange A = KeyRange.prefix(Key.of("a/"));
   private static final KeyRange B = KeyRange.prefix(Key.of("b/"));
 
-  static JwtSettings claims(String roles, String rolesPrefix, boolean prefixesRequired) {
-    return new JwtSettings(
+  private static JwtGrant grant(Claim claim, String member, Role role, KeyRange keys) {
+    return new JwtGrant(
         null,
-        null,
-        null,
-        List.of(),
-        List.of(),
-        "sub",
-        roles,
-        rolesPrefix,
-        "prefixes",
-        "writePrefixes",
-        prefixesRequired);
+        Set.of(new Member(claim, member)),
+        new Principal("", "", List.of(new Grant(role, List.of(keys)))));
   }
 
-  private static Principal principal(JwtSettings claims, Map<String, Object> told) {
-    Map<String, Object> all = new HashMap<>(told);
-    all.putIfAbsent("sub", "somebody");
-    return new JwtPrincipalMapper(claims, "jwt:")
+  private static Principal principal(Map<String, Object> claims) {
+    return principal(null, "groups", claims);
+  }
+
+  private static Principal principal(
+      @Nullable String issuer, String groupsClaim, Map<String, Object> claims) {
+    Map<String, Object> all = new HashMap<>(claims);
+    all.putIfAbsent("sub", "17");
+    List<JwtGrant> grants =
+        List.of(
+            grant(Claim.GROUP, "pay", Role.WRITER, A),
+            grant(Claim.SUBJECT, "ci", Role.READER, B),
+            grant(Claim.EMAIL, "Kim@example.com", Role.ADMIN, KeyRange.ALL));
+    return new JwtPrincipalMapper(issuer, groupsClaim, () -> grants)
         .principal(new Jwt("token", null, null, Map.of("alg", "RS256"), all));
-  }
-
-  private static Principal principal(Map<String, Object> told) {
-    return principal(claims("roles", "", true), told);
   }
 
   @Test
@@ -84,83 +90,55 @@ final class JwtPrincipalMapperTest {
   }
 
   @Test
-  void roles_areAListOrWords() {
-    for (Object roles :
-        List.of(List.of("admin", "other"), "admin other", "other  admin", "admin")) {
-      Principal caller = principal(Map.of("roles", roles));
-      assertThat(caller.allowsSome(Action.ADMINISTER)).as("%s", roles).isTrue();
-      assertThat(caller.allowsSome(Action.READ)).isFalse();
-    }
-    for (Object roles : List.of("", "Admin", "administrator", List.of(), List.of("admin other"))) {
-      assertThat(principal(Map.of("roles", roles)).allowsSome(Action.ADMINISTER))
-          .as("%s", roles)
-          .isFalse();
-    }
-    for (Object roles : List.of(7, true, Map.of("admin", true), List.of("admin", 7))) {
-      assertThatThrownBy(() -> principal(Map.of("roles", roles)))
-          .as("%s", roles)
-          .isInstanceOf(InvalidBearerTokenException.class);
-    }
+  void grants_addUp() {
+    Principal caller = principal(Map.of("sub", "ci", "groups", List.of("other", "pay")));
+    assertThat(caller.rights())
+        .isEqualTo(Map.of(Action.READ, KeyRanges.of(List.of(A, B)), Action.WRITE, KeyRanges.of(A)));
   }
 
   @Test
-  void roles_mayBeNestedAndHaveAPrefix() {
-    JwtSettings nested = claims("realm.roles", "varve-", true);
-    Principal caller =
-        principal(nested, Map.of("realm", Map.of("roles", List.of("varve-metrics", "admin"))));
-    assertThat(caller.allowsSome(Action.OBSERVE)).isTrue();
-    assertThat(caller.allowsSome(Action.ADMINISTER)).isFalse();
+  void claimOfOneKind_neverPassesForAnother() {
+    for (Map<String, Object> claims :
+        List.<Map<String, Object>>of(
+            Map.of("sub", "pay"),
+            Map.of("groups", "ci"),
+            Map.of("groups", "no pay"),
+            Map.of("sub", "kim@example.com"),
+            Map.of("email", "kim@example.com"),
+            Map.of("email", "kim@example.com", "email_verified", false),
+            Map.of("email", "\u212aim@example.com", "email_verified", true),
+            Map.of("roles", "admin writer", "varve_prefixes", "a/"))) {
+      assertThat(principal(claims).rights()).as("%s", claims).isEmpty();
+    }
+    assertThat(principal("partner", "groups", Map.of("sub", "ci", "groups", "pay")).rights())
+        .isEmpty();
+  }
+
+  @Test
+  void author_isTheAddressOnlyIfItIsVerified() {
+    Map<String, Object> verified = Map.of("email", "kim@example.com", "email_verified", true);
+    assertThat(principal(verified))
+        .returns("user:kim@example.com", Principal::author)
+        .returns("jwt:17", Principal::id)
+        .matches(Principal::hasRights);
+    assertThat(principal("partner", "groups", verified).author())
+        .isEqualTo("user/partner:kim@example.com");
+    assertThat(principal(Map.of("email", "kim@example.com")).author())
+        .isEqualTo("jwt:17 (kim@example.com)");
+    assertThat(principal(Map.of("sub", "token:pay", "name", "two\nlines")).author())
+        .isEqualTo("jwt:token:pay");
+  }
+
+  @Test
+  void groups_mayBeNested_andMustBeText() {
     assertThat(
-            principal(nested, Map.of("realm.roles", "varve-admin")).allowsSome(Action.ADMINISTER))
-        .as("a name with a dot may be one")
+            principal(null, "realm.roles", Map.of("realm", Map.of("roles", List.of("pay"))))
+                .allows(Action.WRITE, A))
         .isTrue();
-    assertThat(principal(nested, Map.of("realm", "varve-admin")).allowsSome(Action.ADMINISTER))
-        .isFalse();
-  }
-
-  @Test
-  void prefixes_limitKeys() {
-    Principal caller = principal(Map.of("roles", "writer", "prefixes", List.of("a/", "b64:Yi8")));
-    assertThat(caller.allows(Action.WRITE, A)).isTrue();
-    assertThat(caller.allows(Action.WRITE, B)).isTrue();
-    assertThat(caller.allows(Action.READ, KeyRange.ALL)).isFalse();
-    Principal one = principal(Map.of("roles", "writer", "prefixes", "a/ b/"));
-    assertThat(one.allows(Action.READ, KeyRange.prefix(Key.of("a/ b/")))).isTrue();
-    assertThat(one.allows(Action.READ, A)).as("a text is one prefix").isFalse();
-  }
-
-  @Test
-  void missingPrefixes_areNoKeys_unlessTheyMayMiss() {
-    Map<String, Object> told = Map.of("roles", "writer admin");
-    assertThat(principal(told).allowsSome(Action.READ)).isFalse();
-    assertThat(principal(told).allowsSome(Action.ADMINISTER)).isTrue();
-    JwtSettings open = claims("roles", "", false);
-    assertThat(principal(open, told).allows(Action.WRITE, KeyRange.ALL)).isTrue();
-    Principal none = principal(open, Map.of("roles", "writer", "prefixes", List.of()));
-    assertThat(none.allowsSome(Action.READ)).as("an empty list has no prefix").isFalse();
-  }
-
-  @Test
-  void writePrefixes_areThoseWithinTheOthers() {
-    Principal caller =
-        principal(
-            Map.of(
-                "roles", "writer", "prefixes", "a/", "writePrefixes", List.of("a/w/", "b/", "a")));
-    assertThat(caller.allows(Action.READ, A)).isTrue();
-    assertThat(caller.allows(Action.WRITE, KeyRange.prefix(Key.of("a/w/")))).isTrue();
-    assertThat(caller.allows(Action.WRITE, A)).isFalse();
-    assertThat(caller.allowsSome(Action.READ) && caller.allows(Action.READ, B)).isFalse();
-    Principal reader =
-        principal(Map.of("roles", "reader", "prefixes", "a/", "writePrefixes", "a/"));
-    assertThat(reader.allowsSome(Action.WRITE)).isFalse();
-  }
-
-  @Test
-  void prefixesThatAreNone_areRefused() {
-    for (Object prefixes :
-        List.of("", " ", "b64:", "b64:?", 7, true, List.of("a/", ""), List.of(7))) {
-      assertThatThrownBy(() -> principal(Map.of("roles", "reader", "prefixes", prefixes)))
-          .as("%s", prefixes)
+    assertThat(principal(null, "realm.roles", Map.of("realm.roles", "pay")).allows(Action.WRITE, A))
+        .isTrue();
+    for (Object groups : List.of(7, Map.of("pay", true), List.of("pay", 7))) {
+      assertThatThrownBy(() -> principal(Map.of("groups", groups)))
           .isInstanceOf(InvalidBearerTokenException.class);
     }
   }

@@ -8,7 +8,6 @@ import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
@@ -52,11 +51,8 @@ final class JwtSettingsTest {
     assertThat(settings.describe()).isEqualTo("https://issuer.example.com/realm");
     assertThat(settings.algorithms()).containsExactly("RS256", "ES256");
 
-    assertThat(settings.prefixesRequired()).isTrue();
-    assertThatCode(
-            () ->
-                settings.authenticator(
-                    JwtSettings.PREFIX, "jwt:", InstantSource.system(), new IssuerMonitor()))
+    assertThat(settings.groupsClaim()).isEqualTo("groups");
+    assertThatCode(() -> settings.keys(JwtSettings.PREFIX, new IssuerMonitor()))
         .as("asks nobody yet")
         .doesNotThrowAnyException();
   }
@@ -103,11 +99,10 @@ final class JwtSettingsTest {
     assertRefused("algorithms is empty or names", ISSUER, AUDIENCE, "algorithms=" + algorithms);
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {"principal-claim=", "roles-claim= ", "prefixes-claim=", "write-prefixes-claim="})
-  void blankClaim_isRefused(String setting) {
-    assertRefused("is blank", ISSUER, AUDIENCE, setting);
+  @Test
+  void blankClaimOrClient_isRefused() {
+    assertRefused("is blank", ISSUER, AUDIENCE, "groups-claim= ");
+    assertRefused("has an empty value", ISSUER, "client-id=");
   }
 
   @ParameterizedTest

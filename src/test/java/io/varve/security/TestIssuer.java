@@ -30,20 +30,21 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A tiny issuer of tokens: keys, a description of itself, and no users. */
-final class TestIssuer implements AutoCloseable {
-  static final String AUDIENCE = "varve";
+public final class TestIssuer implements AutoCloseable {
+  public static final String AUDIENCE = "varve";
 
   private final HttpServer server;
   private final List<JWK> keys = new CopyOnWriteArrayList<>();
   private final AtomicInteger fetches = new AtomicInteger();
   private volatile boolean down;
+  private volatile String idToken = "";
 
   private TestIssuer(HttpServer server) {
     this.server = server;
   }
 
   /** One with a key "one". */
-  static TestIssuer start() throws IOException {
+  public static TestIssuer start() throws IOException {
     var issuer =
         new TestIssuer(
             HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0));
@@ -52,8 +53,18 @@ final class TestIssuer implements AutoCloseable {
         exchange ->
             issuer.respond(
                 exchange,
-                "{\"issuer\":\"%s\",\"jwks_uri\":\"%s/keys\"}"
-                    .formatted(issuer.uri(), issuer.uri())));
+                """
+                {"issuer": "%1$s", "jwks_uri": "%1$s/keys", "authorization_endpoint": "%1$s/auth",
+                 "token_endpoint": "%1$s/token", "subject_types_supported": ["public"]}
+                """
+                    .formatted(issuer.uri())));
+    issuer.server.createContext(
+        "/realm/token",
+        exchange ->
+            issuer.respond(
+                exchange,
+                "{\"token_type\":\"Bearer\",\"access_token\":\"a\",\"id_token\":\"%s\"}"
+                    .formatted(issuer.idToken)));
     issuer.server.createContext(
         "/realm/keys",
         exchange -> {
@@ -68,6 +79,7 @@ final class TestIssuer implements AutoCloseable {
   private void respond(HttpExchange exchange, String body) throws IOException {
     byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
     try (exchange) {
+      exchange.getResponseHeaders().set("Content-Type", "application/json");
       exchange.sendResponseHeaders(down ? 503 : 200, bytes.length);
       exchange.getResponseBody().write(bytes);
     }
@@ -89,7 +101,7 @@ final class TestIssuer implements AutoCloseable {
     }
   }
 
-  String uri() {
+  public String uri() {
     return "http://127.0.0.1:" + server.getAddress().getPort() + "/realm";
   }
 
@@ -111,13 +123,18 @@ final class TestIssuer implements AutoCloseable {
     down = false;
   }
 
+  /** Sets the ID token with which the token endpoint responds to every request. */
+  void issue(String token) {
+    idToken = token;
+  }
+
   /** How often its keys were fetched. */
   int fetches() {
     return fetches.get();
   }
 
   /** What a token of this issuer says that is right in every way. */
-  JWTClaimsSet.Builder claims(String subject) {
+  public JWTClaimsSet.Builder claims(String subject) {
     Instant now = Instant.now();
     return new JWTClaimsSet.Builder()
         .issuer(uri())
@@ -128,18 +145,18 @@ final class TestIssuer implements AutoCloseable {
   }
 
   /** A token with these claims, of its first key. */
-  String sign(JWTClaimsSet claims) {
+  public String sign(JWTClaimsSet claims) {
     return sign(claims, key(), JWSAlgorithm.RS256);
   }
 
-  static String sign(JWTClaimsSet claims, JWK key, JWSAlgorithm algorithm) {
+  public static String sign(JWTClaimsSet claims, JWK key, JWSAlgorithm algorithm) {
     return sign(
         claims,
         key,
         new JWSHeader.Builder(algorithm).type(JOSEObjectType.JWT).keyID(key.getKeyID()).build());
   }
 
-  static String sign(JWTClaimsSet claims, JWK key, JWSHeader header) {
+  public static String sign(JWTClaimsSet claims, JWK key, JWSHeader header) {
     try {
       JWSSigner signer =
           key instanceof RSAKey rsa ? new RSASSASigner(rsa) : new ECDSASigner(key.toECKey());

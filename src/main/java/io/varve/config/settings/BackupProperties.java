@@ -2,9 +2,11 @@ package io.varve.config.settings;
 
 import io.varve.backup.BackupLocation;
 import io.varve.backup.BackupSettings;
+import io.varve.backup.encryption.BackupEncryption;
 import io.varve.config.settings.binding.ValueCheck;
 import io.varve.log.BackupPin;
 import io.varve.log.segment.LogSizes;
+import io.varve.model.StoreException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -29,6 +31,10 @@ import org.springframework.util.unit.DataSize;
  * @param keepAge how far into the past the backup can restore the store
  * @param maxLogBytes maximum size of the commit log that is kept for later upload while uploads
  *     fail. The default is 4GB, or less on a small disk
+ * @param keysetFile file with the keys that encrypt the continuous backup and downloaded backups,
+ *     from "varve backup new-key". By default, backups are not encrypted
+ * @param allowUnencrypted whether backups that are not encrypted may be read although there is a
+ *     keyset. New objects are always encrypted then
  */
 @ConfigurationProperties("varve.backup")
 public record BackupProperties(
@@ -38,7 +44,9 @@ public record BackupProperties(
     @DefaultValue("6h") Duration interval,
     @DefaultValue("10s") Duration logInterval,
     @DefaultValue("7d") Duration keepAge,
-    @Nullable DataSize maxLogBytes) {
+    @Nullable DataSize maxLogBytes,
+    @Nullable String keysetFile,
+    @DefaultValue("false") boolean allowUnencrypted) {
 
   private static final long MAX_DEFAULT_LOG_BYTES = DataSize.ofGigabytes(4).toBytes();
 
@@ -52,6 +60,23 @@ public record BackupProperties(
 
   public boolean isEnabled() {
     return url != null && !url.isBlank();
+  }
+
+  /**
+   * Returns the encryption of backups. An empty setting, such as that of an unset variable, is
+   * refused instead of meaning plain text.
+   */
+  public BackupEncryption encryption() {
+    var encryption =
+        new BackupEncryption(keysetFile == null ? null : Path.of(keysetFile), allowUnencrypted);
+    try {
+      var _ = encryption.primaryKey();
+      return encryption;
+    } catch (StoreException e) {
+      throw new FailureAnalyzedException(
+          "varve.backup.keyset-file is invalid. " + e.detail(),
+          "Correct the setting. To create a keyset, run varve backup new-key FILE.");
+    }
   }
 
   /** Returns the settings of the backup, which must be enabled. */
@@ -69,7 +94,7 @@ public record BackupProperties(
   /** Parses the URL in a setting. Errors do not quote the URL, which may contain a secret. */
   public BackupLocation location(String setting, String value) {
     try {
-      return BackupLocation.of(value, endpoint, region);
+      return BackupLocation.of(value, endpoint, region).with(encryption());
     } catch (IllegalArgumentException e) {
       throw new FailureAnalyzedException(
           setting + " or varve.backup.endpoint is invalid. " + e.getMessage(),

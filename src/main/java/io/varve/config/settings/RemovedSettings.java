@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
  * ends with {@code .*} stands for a whole section.
  */
 final class RemovedSettings {
+  private static final String USE_GRANTS =
+      "Claims no longer give rights. Name the claim of the groups in groups-claim, and give each"
+          + " group its rights below varve.security.grants.";
+
   /** The settings that are ignored with a warning, each with the rule that applies instead. */
   static final Map<String, String> IGNORED =
       Map.ofEntries(
@@ -88,17 +92,25 @@ final class RemovedSettings {
    * writable.
    */
   static final Map<String, String> REFUSED =
-      Map.of(
-          "varve.security.jwt.clock-skew",
-          "Remove it if the clock of the issuer may differ by 60 s.",
-          "varve.evm.block.coinbase",
-          "Remove it if the zero address may receive the tips.",
-          "varve.outcomes.keep-requests",
-          "Rename it to varve.idempotency.keep-requests.",
-          "varve.outcomes.keep-transactions",
-          "Rename it to varve.idempotency.keep-transactions.",
-          "varve.sync.*",
-          "Rename it to varve.mirrors.*.");
+      Map.ofEntries(
+          entry(
+              "varve.security.jwt.clock-skew",
+              "Remove it if the clock of the issuer may differ by 60 s."),
+          entry(
+              "varve.security.jwt.principal-claim",
+              "Remove it. A caller is identified by the claim sub, and is named by its verified"
+                  + " e-mail address."),
+          entry("varve.security.jwt.roles-claim", USE_GRANTS),
+          entry("varve.security.jwt.roles-prefix", USE_GRANTS),
+          entry("varve.security.jwt.prefixes-claim", USE_GRANTS),
+          entry("varve.security.jwt.write-prefixes-claim", USE_GRANTS),
+          entry("varve.security.jwt.prefixes-required", USE_GRANTS),
+          entry("varve.evm.block.coinbase", "Remove it if the zero address may receive the tips."),
+          entry("varve.outcomes.keep-requests", "Rename it to varve.idempotency.keep-requests."),
+          entry(
+              "varve.outcomes.keep-transactions",
+              "Rename it to varve.idempotency.keep-transactions."),
+          entry("varve.sync.*", "Rename it to varve.mirrors.*."));
 
   private RemovedSettings() {}
 

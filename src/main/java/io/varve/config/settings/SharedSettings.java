@@ -78,6 +78,7 @@ public final class SharedSettings {
   private void addServices() {
     BackupProperties backup = binder.bindOrCreate("varve.backup", BackupProperties.class);
     add("varve.backup", backup.url(), backup.interval(), backup.logInterval(), backup.keepAge());
+    add("varve.backup.keyset-file", backup.keysetFile() != null);
     Map<String, List<?>> mirrors = new TreeMap<>();
     binder
         .bindOrCreate("varve", MirrorProperties.class)

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * A caller with their permissions. Two principals are the same caller exactly if their ids are
@@ -24,26 +25,82 @@ public final class Principal {
 
   private final String id;
   private final String name;
+  private final String author;
+  private final List<String> groups;
   private final Map<Action, KeyRanges> allowed = new EnumMap<>(Action.class);
 
   /**
    * Creates a caller.
    *
    * @param id unique to this caller, also across restarts
-   * @param name a readable name, for the audit log and messages
+   * @param name a short name for messages
    * @param grants what the caller may do
    */
   public Principal(String id, String name, List<Grant> grants) {
+    this(
+        id,
+        name,
+        id,
+        List.of(),
+        action ->
+            KeyRanges.of(
+                grants.stream()
+                    .filter(grant -> grant.role().includes(action))
+                    .flatMap(grant -> grant.ranges().stream())
+                    .toList()));
+  }
+
+  private Principal(
+      String id,
+      String name,
+      String author,
+      List<String> groups,
+      Function<Action, KeyRanges> rights) {
     this.id = id;
     this.name = name;
+    this.author = author;
+    this.groups = List.copyOf(groups);
     for (Action action : Action.values()) {
-      List<KeyRange> ranges =
-          grants.stream()
-              .filter(grant -> grant.role().includes(action))
-              .flatMap(grant -> grant.ranges().stream())
-              .toList();
-      allowed.put(action, KeyRanges.of(ranges));
+      allowed.put(action, rights.apply(action));
     }
+  }
+
+  /** Returns the owner of a JWT, with the rights of all {@code grants} together. */
+  public static Principal ofJwt(
+      String id, String name, String author, List<String> groups, List<JwtGrant> grants) {
+    return new Principal(
+        id,
+        name,
+        author,
+        groups,
+        action ->
+            KeyRanges.of(
+                grants.stream()
+                    .flatMap(grant -> grant.rights().of(action).ranges().stream())
+                    .toList()));
+  }
+
+  /** Returns the same caller, for other credentials. */
+  public Principal withAuthor(String other) {
+    return new Principal(id, name, other, groups, this::of);
+  }
+
+  /**
+   * The name in the history and the audit log. The part before the first colon is the kind of
+   * identity, which no caller can choose. Empty if authentication is off.
+   */
+  public String author() {
+    return author;
+  }
+
+  /** The groups that the caller's JWT lists. */
+  public List<String> groups() {
+    return groups;
+  }
+
+  /** Whether the caller may do anything at all. */
+  public boolean hasRights() {
+    return allowsSome(Action.READ) || allowsSome(Action.OBSERVE);
   }
 
   /** The id, which no other caller has. */
@@ -51,7 +108,7 @@ public final class Principal {
     return id;
   }
 
-  /** The readable name, for the audit log and messages. */
+  /** The short name for messages, which is not unique. */
   public String name() {
     return name;
   }
@@ -79,6 +136,13 @@ public final class Principal {
     return allowed.getOrDefault(action, KeyRanges.NONE);
   }
 
+  /** Returns the keys of each action that the caller may do. */
+  public Map<Action, KeyRanges> rights() {
+    Map<Action, KeyRanges> some = new EnumMap<>(allowed);
+    some.values().removeIf(KeyRanges::isEmpty);
+    return some;
+  }
+
   /** Whether {@code other} has exactly the same permissions as this caller. */
   public boolean hasRightsOf(Principal other) {
     return allowed.equals(other.allowed);
@@ -93,10 +157,8 @@ public final class Principal {
 
   /** Returns this caller with only the permissions that {@code other} has too. */
   public Principal limitedTo(Principal other) {
-    var limited = new Principal(id, name, List.of());
-    allowed.forEach(
-        (action, keys) -> limited.allowed.put(action, keys.intersection(other.of(action))));
-    return limited;
+    return new Principal(
+        id, name, author, groups, action -> of(action).intersection(other.of(action)));
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.backpressure.WriteMonitorStats;
 import io.varve.backup.archive.ArchiveStream;
 import io.varve.backup.archive.ArchiveWriter;
+import io.varve.backup.encryption.BackupEncryption;
 import io.varve.checkpoint.CheckpointEngine;
 import io.varve.checkpoint.CheckpointManifest;
 import io.varve.checkpoint.CheckpointReader;
@@ -62,6 +63,7 @@ final class ArchiveController {
   private final Semaphore downloads = new Semaphore(MAX_DOWNLOADS);
   private final CheckpointService checkpoints;
   private final CheckpointReader reader;
+  private final BackupEncryption encryption;
 
   private final WriteMonitor monitor;
   private final WorkPools pools;
@@ -76,7 +78,9 @@ final class ArchiveController {
       WorkPools pools,
       AuditLog audit,
       RevisionHeaders headers,
-      RestoreGuard replacement) {
+      RestoreGuard replacement,
+      BackupEncryption encryption) {
+    this.encryption = encryption;
     this.checkpoints = checkpoints;
     this.reader = new CheckpointReader(engine);
 
@@ -90,11 +94,11 @@ final class ArchiveController {
   @Operation(
       summary = "Download a backup",
       description =
-          "Creates a checkpoint of the newest state, verifies it, and sends it as a"
-              + " tar file that ends with its manifest and checksums. The response starts"
-              + " once the whole store has been read. The checkpoint is deleted"
-              + " afterwards. Requires the role `admin`, and the role `reader` on all"
-              + " keys. A node of a cluster sends its own files.")
+          "Creates a checkpoint of the newest state, verifies it, and sends it as a tar file that"
+              + " ends with its manifest and checksums. The response starts once the whole store"
+              + " has been read. The checkpoint is deleted afterwards. Requires the role `admin`,"
+              + " and the role `reader` on all keys. A node of a cluster sends its own files. If"
+              + " the server has a keyset, the file is encrypted.")
   @Parameter(
       name = "consistency",
       description =
@@ -107,7 +111,7 @@ final class ArchiveController {
               allowableValues = {"latest", "local"},
               defaultValue = "latest"),
       example = "local")
-  @ApiErrors(ErrorCode.DISK_FULL)
+  @ApiErrors({ErrorCode.DISK_FULL, ErrorCode.BACKUP_KEY_MISSING})
   @ApiResponse(
       responseCode = "200",
       description = "The archive. `Varve-Revision` is the revision whose state it contains.",
@@ -138,11 +142,12 @@ final class ArchiveController {
       TemporaryCheckpoint checkpoint, ApiRequest request, HttpServletResponse response)
       throws IOException {
     CheckpointManifest manifest = checkpoint.manifest();
-    ArchiveWriter archive = new ArchiveWriter(checkpoint);
+    ArchiveWriter archive = new ArchiveWriter(checkpoint, encryption);
     response.setContentType(TAR);
     response.setContentLengthLong(archive.bytes());
     response.setHeader(
-        HttpHeaders.CONTENT_DISPOSITION, "attachment; filename=varve-" + manifest.id() + ".tar");
+        HttpHeaders.CONTENT_DISPOSITION,
+        "attachment; filename=varve-" + manifest.id() + (encryption.isOn() ? ".tar.enc" : ".tar"));
     response.setHeader(RevisionHeaders.STORE_ID, manifest.storeId());
     headers.set(response, new Revision(manifest.revision()));
     audit.logBeforeBody(request, response);
@@ -188,6 +193,7 @@ final class ArchiveController {
       content = @Content(mediaType = TAR, schema = @Schema(type = "string", format = "binary")))
   @ApiErrors({
     ErrorCode.BACKUP_DAMAGED,
+    ErrorCode.BACKUP_KEY_MISSING,
     ErrorCode.BACKUP_UNAVAILABLE,
     ErrorCode.UNKNOWN_FORMAT,
     ErrorCode.JOB_RUNNING,
@@ -211,7 +217,8 @@ final class ArchiveController {
             request.getInputStream(),
             request.getContentLengthLong(),
             replacement.keepFreeBytes(),
-            reader);
+            reader,
+            encryption);
     try {
       return replacement.run(
           request,

@@ -101,6 +101,7 @@ final class BackupsController {
   @ApiErrors({
     ErrorCode.BACKUP_NOT_FOUND,
     ErrorCode.BACKUP_DAMAGED,
+    ErrorCode.BACKUP_KEY_MISSING,
     ErrorCode.BACKUP_UNAVAILABLE,
     ErrorCode.UNKNOWN_FORMAT,
     ErrorCode.JOB_RUNNING,

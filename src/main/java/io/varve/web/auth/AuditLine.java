@@ -1,8 +1,10 @@
 package io.varve.web.auth;
 
 import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.security.access.AccessChange;
 import io.varve.web.json.BoundsJson;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -12,9 +14,11 @@ import org.jspecify.annotations.Nullable;
             + " `operator` or `admin`, a change of a tag, or a call that was refused.")
 record AuditLine(
     @Schema(
-            description = "The reason for the line: `admin` or `refused`.",
+            description =
+                "The kind of the line: `admin`, `refused`, or `access` for a change of the tokens"
+                    + " and grants.",
             example = "refused",
-            allowableValues = {"admin", "refused"})
+            allowableValues = {"admin", "refused", "access"})
         String audit,
     @Schema(
             description = "The time when the response was ready.",
@@ -39,7 +43,8 @@ record AuditLine(
         @Nullable BoundsJson keys,
     @Schema(description = "The revision in the headers of the response.", example = "913")
         @Nullable String revision,
-    @Schema(description = "The HTTP status of the response.", example = "403") int status,
+    @Schema(description = "The HTTP status of the response.", example = "403")
+        @Nullable Integer status,
     @Schema(description = "The code of the error.", example = "FORBIDDEN") @Nullable String code,
     @Schema(
             description = "The id of the trace, if there is one.",
@@ -56,7 +61,36 @@ record AuditLine(
                 "The number of refusals that this line summarizes. Present only if a"
                     + " caller or an address had more than 100 refusals in a minute.",
             example = "4200")
-        @Nullable Long count) {
+        @Nullable Long count,
+    @Schema(
+            description =
+                "Why the call was refused, or whether the entry was `loaded`, `added`, `changed` or"
+                    + " `removed`.",
+            example = "The JWT is for another audience.")
+        @Nullable String reason,
+    @Schema(description = "The token or grant of a line of the kind `access`.")
+        CallerController.@Nullable EntryJson entry) {
+
+  /** Returns the line for a change of the access settings. */
+  static AuditLine of(AccessChange change, Instant time) {
+    return new AuditLine(
+        "access",
+        time,
+        "settings",
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        change.kind().name().toLowerCase(Locale.ROOT),
+        CallerController.EntryJson.of(change.entry()));
+  }
 
   /** Returns the caller's name, or the client's address if the request has no caller. */
   String source() {
@@ -78,6 +112,8 @@ record AuditLine(
         code,
         traceId,
         parameters,
-        refusals);
+        refusals,
+        reason,
+        entry);
   }
 }

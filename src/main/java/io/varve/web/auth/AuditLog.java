@@ -4,6 +4,7 @@ import io.varve.clock.StoreClock;
 import io.varve.evm.Chain;
 import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
+import io.varve.security.access.AccessChange;
 import io.varve.security.access.Action;
 import io.varve.tracing.RequestTraceId;
 import io.varve.web.http.HttpStatuses;
@@ -129,6 +130,8 @@ public final class AuditLog implements ApiFilter {
             code == null ? null : code.name(),
             traceId(request),
             isAdminCall ? parameters(request) : null,
+            null,
+            isRefused ? reason(request.refusal(), caller, code) : null,
             null);
     submit(line);
   }
@@ -139,6 +142,7 @@ public final class AuditLog implements ApiFilter {
    * @param caller null if it is not authenticated
    * @param status the HTTP status that stands for its outcome
    * @param parameters the parameters of an administrative call
+   * @param refusal why the credentials were refused, or null
    */
   public void logCall(
       @Nullable Caller caller,
@@ -146,7 +150,8 @@ public final class AuditLog implements ApiFilter {
       String path,
       int status,
       @Nullable ErrorCode code,
-      Map<String, String> parameters) {
+      Map<String, String> parameters,
+      @Nullable String refusal) {
     Caller.Denial denial = caller == null ? null : caller.denial();
     submit(
         new AuditLine(
@@ -163,7 +168,35 @@ public final class AuditLog implements ApiFilter {
             code == null ? null : code.name(),
             null,
             parameters.isEmpty() ? null : parameters,
+            null,
+            caller == null || denial != null ? reason(refusal, caller, code) : null,
             null));
+  }
+
+  /** Logs a token or a grant that has taken effect or has ended. */
+  @EventListener
+  void logChange(AccessChange change) {
+    write(AuditLine.of(change, clock.instant()));
+  }
+
+  private static @Nullable String reason(
+      @Nullable String refusal, @Nullable Caller caller, @Nullable ErrorCode code) {
+    if (refusal != null) {
+      return truncate(refusal);
+    } else if (caller == null) {
+      return code == ErrorCode.FORBIDDEN
+          ? "The site or the host of the request is not allowed."
+          : null;
+    } else if (!caller.principal().hasRights()) {
+      return "No grant names the caller or one of the "
+          + caller.principal().groups().size()
+          + " groups in its token.";
+    } else if (caller.denial() != null) {
+      return "The caller's rights do not include the action.";
+    }
+    return caller.identity().hasKeptRights()
+        ? null
+        : "The credentials have ended or lost a right during the call.";
   }
 
   /** Returns only the declared and accepted parameters, so a misplaced token is not logged. */

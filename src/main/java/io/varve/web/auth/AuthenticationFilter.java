@@ -53,11 +53,15 @@ public final class AuthenticationFilter implements ApiFilter {
       return;
     }
     Caller caller = authenticate(request);
+    request.setCaller(caller);
+    if (!caller.principal().hasRights()
+        && !RawRequestPath.of(request).equals(CallerController.PATH)) {
+      caller.requireAnyRight();
+    }
     if (request.area() == RawRequestPath.Area.API) {
       proceedAs(caller, request, response, chain);
       return;
     }
-    request.setCaller(caller);
     if (request.area() != RawRequestPath.Area.OPENAPI) {
       boolean isScrape =
           request.area() == RawRequestPath.Area.METRICS && HttpMethods.isRead(request);
@@ -101,7 +105,8 @@ public final class AuthenticationFilter implements ApiFilter {
     CertificateAuthenticator callers = authentication.certificates();
     return authentication.identify(
         token,
-        token != null || callers == null ? null : ClientCertificateResolver.of(request, callers));
+        token != null || callers == null ? null : ClientCertificateResolver.of(request, callers),
+        request::setRefusal);
   }
 
   /** Wraps a body, so that no byte that arrives after a revocation reaches a handler. */

@@ -20,6 +20,7 @@ import io.varve.web.auth.AuditLog;
 import io.varve.web.filter.RateLimitFilter;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,21 +46,42 @@ public final class EtcdAccess {
   }
 
   Caller authenticate(Credentials credentials, String method) {
-    Identity identity = identify(credentials);
+    Identity identity =
+        identify(
+            credentials,
+            reason ->
+                audit.logCall(
+                    null,
+                    credentials.address(),
+                    "/" + method,
+                    401,
+                    ErrorCode.UNAUTHENTICATED,
+                    Map.of(),
+                    reason));
     if (identity == null) {
-      audit.logCall(
-          null, credentials.address(), "/" + method, 401, ErrorCode.UNAUTHENTICATED, Map.of());
       throw (credentials.token() == null ? EtcdError.USER_EMPTY : EtcdError.INVALID_TOKEN)
           .exception();
     }
-    return new EtcdCaller(identity, credentials, method);
+    var known = new EtcdCaller(identity, credentials, method);
+    try {
+      EtcdCaller.require(known.caller::requireAnyRight);
+    } catch (EtcdException e) {
+      known.audit(e, Map.of());
+      throw e;
+    }
+    return known;
   }
 
   @Nullable Identity identify(Credentials credentials) {
+    return identify(credentials, _ -> {});
+  }
+
+  private @Nullable Identity identify(Credentials credentials, Consumer<String> onRefusal) {
     Credentials.Certificate own = credentials.certificate();
     ClientCertificate certificate =
         own == null ? null : new ClientCertificate(own.subject(), own.expiresAt());
-    return EtcdErrors.translating(() -> authentication.identify(credentials.token(), certificate));
+    return EtcdErrors.translating(
+        () -> authentication.identify(credentials.token(), certificate, onRefusal));
   }
 
   private final class EtcdCaller implements Caller {
@@ -76,6 +98,11 @@ public final class EtcdAccess {
     @Override
     public String id() {
       return caller.principal().id();
+    }
+
+    @Override
+    public String author() {
+      return caller.principal().author();
     }
 
     @Override
@@ -169,7 +196,8 @@ public final class EtcdAccess {
             "/" + method,
             failure == null ? 200 : JsonGateway.statusOf(failure.code()),
             caller.denial() == null ? null : ErrorCode.FORBIDDEN,
-            parameters);
+            parameters,
+            null);
       }
     }
   }

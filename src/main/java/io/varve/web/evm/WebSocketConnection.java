@@ -207,7 +207,8 @@ final class WebSocketConnection extends AbstractWebSocketHandler {
               path,
               HttpServletResponse.SC_FORBIDDEN,
               ErrorCode.FORBIDDEN,
-              Map.of());
+              Map.of(),
+              null);
     }
     if (hasSubscribed) {
       var _ = publish(); // a commit may have come before the response was sent

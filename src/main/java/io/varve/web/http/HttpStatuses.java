@@ -42,6 +42,7 @@ public final class HttpStatuses {
           UNSAFE_REVERT,
           CHECKPOINT_DAMAGED,
           BACKUP_DAMAGED,
+          BACKUP_KEY_MISSING,
           UNKNOWN_FORMAT ->
           HttpStatus.CONFLICT;
       case REVISION_PRUNED,

@@ -25,6 +25,8 @@ public final class RawRequestPath {
   private static final Pattern CONSOLE =
       Pattern.compile("/|/console(?:/(?:[a-z-]+/)*(?:[A-Za-z0-9-]+(?:\\.[A-Za-z0-9-]+)+)?)?");
 
+  private static final Pattern SIGN_IN = Pattern.compile("/sign-in(?:/[a-z]+)?");
+
   private RawRequestPath() {}
 
   /** The areas of the service. */
@@ -33,6 +35,8 @@ public final class RawRequestPath {
     HEALTH,
     /** The files of the console, and the redirect to it. A browser sends no token for them. */
     CONSOLE,
+    /** The steps by which a person gets a token. */
+    SIGN_IN,
     /** Metrics of the Actuator. */
     METRICS,
     /** The OpenAPI document and the Swagger UI. */
@@ -44,7 +48,7 @@ public final class RawRequestPath {
 
     /** Whether this area is open to requests without a token. */
     public boolean isPublic() {
-      return this == HEALTH || this == CONSOLE;
+      return this == HEALTH || this == CONSOLE || this == SIGN_IN;
     }
   }
 
@@ -69,6 +73,9 @@ public final class RawRequestPath {
     }
     if (CONSOLE.matcher(path).matches()) {
       return Area.CONSOLE;
+    }
+    if (SIGN_IN.matcher(path).matches()) {
+      return Area.SIGN_IN;
     }
     if (METRICS.matcher(path).matches()) {
       return Area.METRICS;

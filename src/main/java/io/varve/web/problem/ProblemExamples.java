@@ -88,7 +88,8 @@ final class ProblemExamples implements ProblemCatalog {
       case HOLD_NOT_FOUND -> "/v1/admin/holds/3f2a9c01d4e5b678";
       case CHECKPOINT_NOT_FOUND -> "/v1/admin/checkpoints/" + CHECKPOINT_ID;
       case CHECKPOINT_DAMAGED -> "/v1/admin/checkpoints/" + CHECKPOINT_ID + "/restore";
-      case BACKUP_NOT_FOUND, BACKUP_DAMAGED, BACKUP_UNAVAILABLE -> "/v1/admin/backups/restore";
+      case BACKUP_NOT_FOUND, BACKUP_DAMAGED, BACKUP_KEY_MISSING, BACKUP_UNAVAILABLE ->
+          "/v1/admin/backups/restore";
       default -> "/v1/kv/users/42";
     };
   }
@@ -121,6 +122,11 @@ final class ProblemExamples implements ProblemCatalog {
           StoreErrors.of(
               code, "The backup does not cover revision 2000. It covers revisions 1 to 913.");
       case BACKUP_DAMAGED -> StoreErrors.of(code, "File db/000012.sst of the backup was changed.");
+      case BACKUP_KEY_MISSING ->
+          StoreErrors.of(
+              code,
+              "The archive is encrypted with the key 5d1c0f3a9b7e2468, and no keyset is"
+                  + " configured.");
       case BACKUP_UNAVAILABLE ->
           StoreErrors.of(code, "The bucket of s3://backups/varve does not exist. Create it.");
       case TRANSACTION_CONFLICT -> conflict();

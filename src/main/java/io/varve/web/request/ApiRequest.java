@@ -36,6 +36,7 @@ public final class ApiRequest extends HttpServletRequestWrapper {
   private @Nullable ErrorCode errorCode;
   private @Nullable Object jsonBody;
   private @Nullable Consumer<BooleanSupplier> deferredAdmission;
+  private @Nullable String refusal;
   private boolean isAudited;
 
   private ApiRequest(HttpServletRequest received, ByteBudget.Share budget) {
@@ -124,7 +125,7 @@ public final class ApiRequest extends HttpServletRequestWrapper {
    * request has neither. Throws {@code MALFORMED_REQUEST} for a bad message.
    */
   public @Nullable Attribution attribution() {
-    return Attribution.of(caller().principal().id(), MessageHeader.of(this));
+    return Attribution.of(caller().principal().author(), MessageHeader.of(this));
   }
 
   /** Returns the caller; null before authentication, after it failed, and on a public path. */
@@ -175,6 +176,18 @@ public final class ApiRequest extends HttpServletRequestWrapper {
 
   public void setErrorCode(ErrorCode code) {
     this.errorCode = code;
+  }
+
+  /**
+   * Why the credentials were refused, or null. The reason is for the audit log, and not for the
+   * client.
+   */
+  public @Nullable String refusal() {
+    return refusal;
+  }
+
+  public void setRefusal(String reason) {
+    this.refusal = reason;
   }
 
   /** Returns the query parameters once they are checked, and null before. */

@@ -45,7 +45,7 @@ public final class Caller {
 
   /** The name of the caller in the audit log. */
   public String name() {
-    return principal.id().isEmpty() ? "anonymous" : principal.id();
+    return principal.id().isEmpty() ? "anonymous" : principal.author();
   }
 
   public Identity identity() {
@@ -59,6 +59,14 @@ public final class Caller {
   public void requireKeptRights() {
     if (!identity.hasKeptRights()) {
       throw identity.isRevoked() ? AccessErrors.revoked() : AccessErrors.rightsLost();
+    }
+  }
+
+  /** Throws FORBIDDEN if the caller has no right at all, as a person whom no grant names. */
+  public void requireAnyRight() {
+    if (!principal.hasRights()) {
+      recordDenial(Action.READ, KeyRange.ALL);
+      throw AccessErrors.noGrant();
     }
   }
 

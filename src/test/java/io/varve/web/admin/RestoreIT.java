@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.backup.archive.ArchiveFile;
+import io.varve.backup.encryption.BackupEncryption;
 import io.varve.checkpoint.CheckpointSettings;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
@@ -276,7 +277,8 @@ final class RestoreIT {
     Response backup = api().get(BACKUP, "Accept-Encoding", "gzip");
     byte[] archive = backup.bytes();
     assertThat(backup.header("Content-Length")).isEqualTo(Integer.toString(archive.length));
-    assertThat(ArchiveFile.verify(new ByteArrayInputStream(archive)).revision())
+    assertThat(
+            ArchiveFile.verify(new ByteArrayInputStream(archive), BackupEncryption.NONE).revision())
         .isEqualTo(backup.revision())
         .isGreaterThanOrEqualTo(revision);
     api().put("/v1/kv/archive/a", "lost");

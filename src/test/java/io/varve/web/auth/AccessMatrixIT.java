@@ -286,6 +286,7 @@ final class AccessMatrixIT {
         Endpoint.of("GET", "/v1/caller", "", ALL),
         Endpoint.of("POST", "/v1/clients", "{\"ttl\":\"PT10M\"}", ALL),
         Endpoint.of("GET", "/v1/admin/audit", "", ADMIN),
+        Endpoint.of("GET", "/v1/admin/access", "", ADMIN),
         Endpoint.of("GET", "/v1/status", "", WATCH),
         Endpoint.of("POST", "/v1/admin/flush", "", OPERATE),
         Endpoint.of("POST", "/v1/admin/prune", "{\"dryRun\":true}", OPERATE),

@@ -108,9 +108,9 @@ final class AccessRequests {
       }
       case 19, 20 -> {
         Part range = range();
-        String call =
-            random.nextBoolean() ? "/v1/diff?from=0&values=true" : "/v1/timeline?buckets=1";
-        yield get(call + range.text(), JSON, range.needs());
+        yield random.nextBoolean()
+            ? get("/v1/diff?from=0&values=true" + range.text(), JSON, range.needs())
+            : get("/v1/timeline?buckets=1", JSON, List.of(new Need(Action.READ, null)));
       }
       case 21 -> revert();
       default -> service();

@@ -2,10 +2,20 @@ package io.varve.web.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
 import io.varve.etcd.api.ClusterGrpc;
 import io.varve.etcd.api.MaintenanceGrpc;
 import io.varve.etcd.api.MemberListRequest;
 import io.varve.etcd.api.StatusRequest;
+import io.varve.security.TestCertificate;
+import io.varve.security.TestIssuer;
 import io.varve.testing.FreePorts;
 import io.varve.web.TokenFixture;
 import java.net.URI;
@@ -15,10 +25,13 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,15 +48,46 @@ final class SecurityDocumentIT {
   /** A call with one of these words in its row has that body. */
   private static final Map<String, String> BODIES =
       Map.of(
-          "eth_chainId", "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"eth_chainId\"}",
-          "evm_mine", "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"evm_mine\"}",
-          "/v3/kv/", "{\"key\":\"YQ==\"}");
+          "eth_chainId",
+          "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"eth_chainId\"}",
+          "evm_mine",
+          "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"evm_mine\"}",
+          "/locks/acquire",
+          "{\"lock\":\"a\",\"requestId\":\"r\",\"lease\":\"PT1S\"}",
+          "/queues/claim",
+          "{\"queue\":\"a\",\"requestId\":\"r\",\"lease\":\"PT1S\"}",
+          "POST /v1/tags",
+          "{\"name\":\"t\",\"prefix\":\"a\",\"move\":true}",
+          "/v3/kv/",
+          "{\"key\":\"YQ==\"}");
 
   private final List<Integer> ports = FreePorts.find(4);
 
-  @Test
-  void everyRow_holds(@TempDir Path directory) throws Exception {
+  private final Map<String, TestCertificate> certificates = new HashMap<>();
+
+  private enum Kind {
+    TOKEN,
+    JWT,
+    CERTIFICATE
+  }
+
+  private List<String> settings(Path directory, TestIssuer issuer) throws Exception {
     List<String> settings = new ArrayList<>();
+    for (String name : CALLERS) {
+      certificates.put(name, TestCertificate.make(directory, name.isEmpty() ? "server" : name));
+    }
+    certificate("").writeCertificate(directory.resolve("crt"));
+    certificate("").writeKey(directory.resolve("key"));
+    TestCertificate.writeCertificates(
+        directory.resolve("trusted"), certificates.values().toArray(TestCertificate[]::new));
+    String bundle = "--spring.ssl.bundle.pem.server.";
+    settings.add(bundle + "keystore.certificate=file:" + directory.resolve("crt"));
+    settings.add(bundle + "keystore.private-key=file:" + directory.resolve("key"));
+    settings.add(bundle + "truststore.certificate=file:" + directory.resolve("trusted"));
+    settings.add("--server.ssl.bundle=server");
+    settings.add("--server.ssl.client-auth=want");
+    settings.add("--varve.security.jwt.issuer-uri=" + issuer.uri());
+    settings.add("--varve.security.jwt.audiences=" + TestIssuer.AUDIENCE);
     settings.add("--spring.profiles.active=wal-on,evm-dev");
     settings.add("--management.server.port=" + ports.get(2));
     settings.add("--varve.evm.port=" + ports.get(3));
@@ -52,27 +96,84 @@ final class SecurityDocumentIT {
       settings.add("--varve.security.tokens.%s.roles=%1$s".formatted(role));
       settings.add(
           "--varve.security.tokens.%s.sha256=%s".formatted(role, TokenFixture.sha256(role)));
+      for (String setting :
+          List.of(
+              "tokens.%s.certificate-subject=CN=%1$s",
+              "grants.%s.groups=%1$s", "grants.%s.roles=%1$s")) {
+        settings.add("--varve.security." + setting.formatted(role));
+      }
     }
+    return settings;
+  }
+
+  private TestCertificate certificate(String name) {
+    return Objects.requireNonNull(certificates.get(name));
+  }
+
+  /**
+   * Without a role, a caller has no token, a JWT without a grant, or a certificate without an
+   * entry.
+   */
+  @Test
+  void everyRow_holdsForEachKindOfIdentity(@TempDir Path directory) throws Exception {
     List<String> rows =
         Files.readAllLines(DOCUMENT).stream()
             .filter(line -> line.endsWith(" yes |") || line.endsWith(" no |"))
             .toList();
     assertThat(rows).hasSizeGreaterThan(20);
 
-    try (var node = new EtcdNode(directory, ports, settings);
-        HttpClient http = HttpClient.newHttpClient()) {
+    try (TestIssuer issuer = TestIssuer.start();
+        var _ = new EtcdNode(directory.resolve("data"), ports, settings(directory, issuer))) {
+      for (Kind kind : Kind.values()) {
+        for (String role : CALLERS) {
+          String token =
+              switch (kind) {
+                case TOKEN -> role;
+                case JWT ->
+                    issuer.sign(issuer.claims("person-" + role).claim("groups", role).build());
+                case CERTIFICATE -> "";
+              };
+          checkColumn(rows, kind, role, token);
+        }
+      }
+    }
+  }
+
+  private void checkColumn(List<String> rows, Kind kind, String role, String token)
+      throws Exception {
+    SSLContext tls =
+        TestCertificate.client(
+            certificate(""), kind == Kind.CERTIFICATE ? certificate(role) : null);
+    var http2 =
+        new ApplicationProtocolConfig(
+            Protocol.ALPN,
+            SelectorFailureBehavior.NO_ADVERTISE,
+            SelectedListenerFailureBehavior.ACCEPT,
+            "h2");
+    var grpcTls =
+        new JdkSslContext(
+            tls,
+            true,
+            null,
+            IdentityCipherSuiteFilter.INSTANCE,
+            http2,
+            ClientAuth.NONE,
+            null,
+            false);
+    try (HttpClient http = HttpClient.newBuilder().sslContext(tls).build();
+        var etcd =
+            new EtcdClient(
+                NettyChannelBuilder.forAddress("127.0.0.1", ports.get(1)).sslContext(grpcTls))) {
       for (String line : rows) {
         Matcher row = ROW.matcher(line);
         assertThat(row.matches()).as(line).isTrue();
-        StringBuilder seen = new StringBuilder();
-        for (String token : CALLERS) {
-          boolean isAllowed =
-              row.group(2).equals("gRPC")
-                  ? allowsGrpc(node.client(), row.group(3), token)
-                  : allowsHttp(http, row, token);
-          seen.append(isAllowed ? " yes |" : " no |");
-        }
-        assertThat(seen).as(line).hasToString(row.group(4));
+        boolean isAllowed =
+            row.group(2).equals("gRPC")
+                ? allowsGrpc(etcd, row.group(3), token)
+                : allowsHttp(http, row, token);
+        assertThat(isAllowed ? " yes " : " no ")
+            .as("%s as %s: %s", kind, role, line)
+            .isEqualTo(row.group(4).split("\\|", -1)[CALLERS.indexOf(role)]);
       }
     }
   }
@@ -92,7 +193,7 @@ final class SecurityDocumentIT {
             .findAny()
             .orElse(row.group(2).equals("GET") ? "" : "{}");
     var request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + row.group(3)))
+        HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + row.group(3)))
             .method(row.group(2), HttpRequest.BodyPublishers.ofString(body));
     if (!body.isEmpty()) {
       request.header("Content-Type", "application/json");

@@ -59,6 +59,15 @@ final class BackupErrors {
             .formatted(revision, agreed));
   }
 
+  static StoreException unencrypted(StoreId storeId) {
+    return StoreErrors.of(
+        ErrorCode.BACKUP_UNAVAILABLE,
+        ("The backup of store %s is not encrypted, and a keyset is configured. Set"
+             + " varve.backup.allow-unencrypted until the plain objects have aged out, or set"
+             + " another varve.backup.url.")
+            .formatted(storeId));
+  }
+
   /** A restore would destroy commits; {@code error} says why the backup lacks them. */
   static StoreException incomplete(long revision, String error) {
     return StoreErrors.of(

@@ -29,7 +29,7 @@ final class BackupHealer {
 
   private static final Duration FULL_PASS_INTERVAL = Duration.ofDays(7);
 
-  private final ObjectStore objects;
+  private final EncryptedObjectStore objects;
   private final StoreId storeId;
   private final LogUploader uploader;
 
@@ -49,7 +49,7 @@ final class BackupHealer {
 
   private Instant fullPassAt = Instant.EPOCH;
 
-  BackupHealer(ObjectStore objects, StoreId storeId, LogUploader uploader) {
+  BackupHealer(EncryptedObjectStore objects, StoreId storeId, LogUploader uploader) {
     this.objects = objects;
     this.storeId = storeId;
     this.uploader = uploader;
@@ -193,7 +193,7 @@ final class BackupHealer {
     for (BackupManifest.File file : files) {
       ObjectStore.Metadata found = listed.get(file.sha256());
       try {
-        if (found == null || found.bytes() != file.bytes() || isUnchecked(found)) {
+        if (found == null || !objects.hasSize(found, storeId, file) || isUnchecked(found)) {
           file.read(objects, storeId, () -> _ -> {});
         }
       } catch (StoreException e) {

@@ -1,5 +1,6 @@
 package io.varve.backup;
 
+import io.varve.backup.encryption.BackupEncryption;
 import io.varve.checkpoint.CheckpointEngine;
 import io.varve.checkpoint.RestoreSource;
 import io.varve.model.StoreId;
@@ -31,6 +32,7 @@ public final class BackupLocation {
 
   private final @Nullable StoreId storeId;
   private final Connector connections;
+  private final BackupEncryption encryption;
 
   /** Opens a connection to the storage. */
   interface Connector {
@@ -47,6 +49,12 @@ public final class BackupLocation {
   public record Listing(List<BackupCatalog> stores, List<String> problems) {}
 
   BackupLocation(String url, @Nullable StoreId storeId, Connector connections) {
+    this(url, storeId, connections, BackupEncryption.NONE);
+  }
+
+  private BackupLocation(
+      String url, @Nullable StoreId storeId, Connector connections, BackupEncryption encryption) {
+    this.encryption = encryption;
     this.url = url;
     this.storeId = storeId;
     this.connections = connections;
@@ -107,19 +115,24 @@ public final class BackupLocation {
 
   /** Returns this location, narrowed to one store. */
   public BackupLocation ofStore(StoreId store) {
-    return new BackupLocation(url, store, connections);
+    return new BackupLocation(url, store, connections, encryption);
+  }
+
+  /** Returns this location with the keys for its objects. */
+  public BackupLocation with(BackupEncryption keys) {
+    return new BackupLocation(url, storeId, connections, keys);
   }
 
   public boolean namesStore() {
     return storeId != null;
   }
 
-  ObjectStore connect() {
-    return connections.connect(false);
+  EncryptedObjectStore connect() {
+    return new EncryptedObjectStore(connections.connect(false), encryption);
   }
 
   ObjectStore connectPatiently() {
-    return connections.connect(true);
+    return new EncryptedObjectStore(connections.connect(true), encryption);
   }
 
   /**

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 final class CheckpointUploader {
   private static final Logger log = LoggerFactory.getLogger(CheckpointUploader.class);
 
-  private final ObjectStore objects;
+  private final EncryptedObjectStore objects;
   private final CheckpointEngine engine;
   private final Path directory;
   private final BackupCounters counters;
@@ -49,6 +49,9 @@ final class CheckpointUploader {
 
   /** The hashes of the SST files of the last attempt, so that only new files are read. */
   private Map<FileIdentity, String> hashes = Map.of();
+
+  /** The keys of the files in the backup, by their hashes, as far as they are known. */
+  private final Map<String, String> keys = new HashMap<>();
 
   private volatile boolean isDropped;
 
@@ -71,7 +74,7 @@ final class CheckpointUploader {
   }
 
   CheckpointUploader(
-      ObjectStore objects,
+      EncryptedObjectStore objects,
       CheckpointEngine engine,
       Path directory,
       BackupCounters counters,
@@ -185,10 +188,15 @@ final class CheckpointUploader {
       StoreId storeId, BackupManifest manifest, Path database, Set<String> damaged) {
     Map<String, ObjectStore.Metadata> stored =
         objects.list(storeId + "/" + BackupManifest.FILES, "");
+    String key = objects.encryption().primaryKey();
+    keys.keySet().retainAll(stored.keySet());
     Map<String, BackupManifest.File> missing = new LinkedHashMap<>();
     for (BackupManifest.File file : manifest.files()) {
       ObjectStore.Metadata found = stored.get(file.sha256());
-      if (found == null || found.bytes() != file.bytes() || damaged.contains(file.sha256())) {
+      if (found == null
+          || !hasKey(storeId, file, key)
+          || !objects.hasSize(found, storeId, file)
+          || damaged.contains(file.sha256())) {
         missing.put(file.sha256(), file);
       }
     }
@@ -200,15 +208,28 @@ final class CheckpointUploader {
       Path path = database.resolve(file.name());
       var content =
           new ObjectStore.Content(() -> Files.newInputStream(path), file.bytes(), file.sha256());
-      if (stored.containsKey(file.sha256())) {
-        objects.replace(file.path(storeId), content);
-      } else {
-        objects.create(file.path(storeId), content);
-      }
+      objects.storeFile(
+          file.path(storeId),
+          content,
+          stored.containsKey(file.sha256()),
+          directory.resolve("encrypted"));
+      keys.put(file.sha256(), key);
       damaged.remove(file.sha256());
       counters.uploadedBytes.add(file.bytes());
     }
     return missing.values().stream().mapToLong(BackupManifest.File::bytes).sum();
+  }
+
+  /**
+   * A file with another key is uploaded again, or an old key would be needed for as long as the
+   * store keeps the file.
+   */
+  private boolean hasKey(StoreId storeId, BackupManifest.File file, String key) {
+    if (!objects.encryption().isOn()) {
+      return true;
+    }
+    advance();
+    return key.equals(keys.computeIfAbsent(file.sha256(), _ -> objects.keyOf(file.path(storeId))));
   }
 
   /**

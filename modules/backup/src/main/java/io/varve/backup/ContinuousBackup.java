@@ -48,7 +48,7 @@ public final class ContinuousBackup implements AutoCloseable {
   private final BackupPin pin;
   private final InstantSource clock;
   private final Instant begunAt;
-  private final ObjectStore objects;
+  private final EncryptedObjectStore objects;
   private final BackupCounters counters = new BackupCounters();
   private final CheckpointUploader checkpoints;
   private final Step logStep = new Step("log");
@@ -177,6 +177,7 @@ public final class ContinuousBackup implements AutoCloseable {
     BackupCheckpoint newest = catalog.checkpoints().getLast();
     return !catalog.chains().getLast().continues(newest)
         || backup.healer.isUnusable(newest)
+        || (fullSince == null && backup.uploader.hasOtherKey(newest))
         || (fullSince == null
             && isIntervalOver(newest.createdAt(), now)
             && isIntervalOver(backup.checkpointedAt, now));

@@ -1,6 +1,9 @@
 package io.varve.backup;
 
+import static io.varve.backup.encryption.BackupEncryption.NO_KEY;
+
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.backup.encryption.BackupEncryption;
 import io.varve.log.BackupPin;
 import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
@@ -23,6 +26,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +53,7 @@ final class LogUploader {
    */
   private static final int IDLE_TIME_PARTS = 8;
 
-  private final ObjectStore objects;
+  private final EncryptedObjectStore objects;
   private final Supplier<Instant> keptSince;
   private final StoreId storeId;
   private final BackupPin pin;
@@ -75,9 +79,15 @@ final class LogUploader {
   /** Written under the lock, read without it. */
   private volatile long rounds;
 
+  /** The primary key and the newest checkpoint with which {@link #requireKeys} has passed. */
+  @GuardedBy("this")
+  private String checkedKeys = "";
+
+  private volatile @Nullable BackupCheckpoint withOtherKey;
+
   /** Creates an uploader; {@code keptSince} returns the oldest time that a restore must reach. */
   LogUploader(
-      ObjectStore objects,
+      EncryptedObjectStore objects,
       StoreId storeId,
       BackupPin pin,
       BackupCounters counters,
@@ -137,6 +147,7 @@ final class LogUploader {
       return false;
     }
     long newest = source.newest();
+    requireKeys();
     requireOwnContent(source, newest);
     recordClockErrors(source);
     List<LogObject> heartbeats = catalog.log().stream().filter(LogObject::isHeartbeat).toList();
@@ -149,6 +160,38 @@ final class LogUploader {
     completeUpToMs = upToMs;
     deleteSuperseded(heartbeats);
     return true;
+  }
+
+  /**
+   * Throws {@code BACKUP_KEY_MISSING} unless this node can read the newest checkpoint and the end
+   * of the log. No restore could use what such a node appended.
+   */
+  @GuardedBy("this")
+  private void requireKeys() {
+    BackupEncryption encryption = objects.encryption();
+    String primary = encryption.primaryKey();
+    BackupCheckpoint newest =
+        catalog.checkpoints().isEmpty() ? null : catalog.checkpoints().getLast();
+    if (checkedKeys.equals(primary + newest)) {
+      return;
+    }
+    String ofLog =
+        catalog.log().isEmpty() ? null : objects.keyOf(catalog.log().getLast().path(storeId));
+    String ofCheckpoint =
+        newest == null ? null : objects.keyOf(newest.path(storeId, BackupCheckpoint.COMPLETE));
+    if (encryption.isOn()
+        && !encryption.allowsUnencrypted()
+        && NO_KEY.equals(ofLog)
+        && NO_KEY.equals(ofCheckpoint)) {
+      throw BackupErrors.unencrypted(storeId);
+    }
+    withOtherKey = ofCheckpoint == null || ofCheckpoint.equals(primary) ? null : newest;
+    checkedKeys = primary + newest;
+  }
+
+  /** Whether a checkpoint was found to be written before the present key. */
+  boolean hasOtherKey(BackupCheckpoint checkpoint) {
+    return checkpoint.equals(withOtherKey);
   }
 
   /**

@@ -293,7 +293,11 @@ final class S3ObjectStore implements ObjectStore {
                 request -> request.bucket(bucket).key(prefix + path),
                 (_, content) -> {
                   try {
-                    return reader.read(content);
+                    T result = reader.read(content);
+                    if (content.read() >= 0) {
+                      content.abort(); // closing would download the rest
+                    }
+                    return result;
                   } catch (IOException e) {
                     throw RetryableException.create(e.toString(), e);
                   }

@@ -3,6 +3,8 @@ package io.varve.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.backup.encryption.BackupEncryption;
+import io.varve.backup.encryption.Keyset;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreException;
 import io.varve.mvcc.ManualClock;
@@ -28,12 +30,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damages each object of a backup with three checkpoints in turn. */
 @Tag("system")
 @NullMarked
+@ParameterizedClass(name = "encrypted={0}")
+@ValueSource(booleans = {false, true})
 final class BackupDamageTest {
   private static final int REVISIONS = 9;
 
@@ -63,9 +69,14 @@ final class BackupDamageTest {
   }
 
   /** Backs up checkpoints of the revisions 1, 4 and 7, and each later revision as a log object. */
-  BackupDamageTest(@TempDir Path temp) {
+  BackupDamageTest(boolean isEncrypted, @TempDir Path temp) throws IOException {
     this.temp = temp;
     source = new BackupFixture(temp.resolve("source"), temp.resolve("bucket"), clock);
+    if (isEncrypted) {
+      source.encryption =
+          new BackupEncryption(
+              Files.writeString(temp.resolve("keyset"), Keyset.withNewKey(null)), false);
+    }
     source.start();
     for (int i = 1; i <= REVISIONS; i++) {
       long revision = source.put("k" + i % 4, "v" + i);
@@ -119,7 +130,7 @@ final class BackupDamageTest {
   void emptyObject_isNotNeeded() throws IOException {
     Path empty =
         source.objects("files").stream()
-            .filter(path -> path.toFile().length() == 0)
+            .filter(path -> path.endsWith(ObjectStore.Content.EMPTY.sha256()))
             .findAny()
             .orElseThrow();
     Files.delete(empty);
@@ -145,7 +156,7 @@ final class BackupDamageTest {
       long previous = Long.parseLong(name.substring(0, 16));
       return previous >= 7 ? previous : REVISIONS;
     }
-    var bucket = new DirectoryObjectStore(source.bucket);
+    var bucket = source.location().connect();
     boolean isInAll =
         source.catalog().checkpoints().stream()
             .map(

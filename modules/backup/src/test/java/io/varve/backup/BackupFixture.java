@@ -1,5 +1,6 @@
 package io.varve.backup;
 
+import io.varve.backup.encryption.BackupEncryption;
 import io.varve.checkpoint.CheckpointEngine;
 import io.varve.checkpoint.CheckpointFixture;
 import io.varve.checkpoint.CheckpointService;
@@ -58,6 +59,7 @@ final class BackupFixture implements AutoCloseable {
   /** The warnings of the last restore. */
   List<String> warnings = List.of();
 
+  BackupEncryption encryption = BackupEncryption.NONE;
   Leadership leadership = Leadership.STANDALONE;
   Durability durability = Durability.SYNC_ON_COMMIT;
   long maxLogBytes = 1 << 30;
@@ -89,7 +91,8 @@ final class BackupFixture implements AutoCloseable {
             clock,
             StoreId.of(IDS.incrementAndGet()),
             MvccListener.NONE);
-    var location = new BackupLocation("file:" + bucket, null, _ -> new ObservedObjects());
+    var location =
+        new BackupLocation("file:" + bucket, null, _ -> new ObservedObjects()).with(encryption);
     backup =
         new ContinuousBackup(
             new BackupSettings(
@@ -138,7 +141,7 @@ final class BackupFixture implements AutoCloseable {
   }
 
   BackupLocation location() {
-    return BackupLocation.of("file:" + bucket, null, null);
+    return BackupLocation.of("file:" + bucket, null, null).with(encryption);
   }
 
   BackupCatalog catalog() {

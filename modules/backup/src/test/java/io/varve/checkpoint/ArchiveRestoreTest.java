@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.varve.backup.archive.ArchiveFile;
 import io.varve.backup.archive.ArchiveStream;
 import io.varve.backup.archive.ArchiveWriter;
+import io.varve.backup.encryption.BackupEncryption;
 import io.varve.log.Write;
 import io.varve.model.Durability;
 import io.varve.model.ErrorCode;
@@ -67,7 +68,7 @@ final class ArchiveRestoreTest {
 
   private static byte[] archiveOf(TemporaryCheckpoint checkpoint) throws IOException {
     var out = new ByteArrayOutputStream();
-    var writer = new ArchiveWriter(checkpoint);
+    var writer = new ArchiveWriter(checkpoint, BackupEncryption.NONE);
     writer.writeTo(out, _ -> {});
     assertThat(out.size()).isEqualTo(writer.bytes());
     return out.toByteArray();
@@ -80,7 +81,8 @@ final class ArchiveRestoreTest {
   }
 
   private static RestoreSource upload(byte[] archive) {
-    return new ArchiveStream(new ByteArrayInputStream(archive), -1, 0, READER);
+    return new ArchiveStream(
+        new ByteArrayInputStream(archive), -1, 0, READER, BackupEncryption.NONE);
   }
 
   private void assertRefused(RestoreSource source, ErrorCode code, String message) {
@@ -140,7 +142,7 @@ final class ArchiveRestoreTest {
     String kept = service.create(CheckpointOrigin.SCHEDULED).id();
     fixture.put("a", "2");
     var _ = service.restore(kept, () -> {}, fixture);
-    assertThat(ArchiveFile.verify(new ByteArrayInputStream(archiveOf(open))))
+    assertThat(ArchiveFile.verify(new ByteArrayInputStream(archiveOf(open)), BackupEncryption.NONE))
         .isEqualTo(open.manifest());
 
     fixture.close();
@@ -155,7 +157,7 @@ final class ArchiveRestoreTest {
     assertRefused(
         upload(Arrays.copyOf(archive, archive.length - 1)), ErrorCode.BACKUP_DAMAGED, "cut off");
     assertRefused(
-        new ArchiveFile(temporary.resolve("none.tar"), READER),
+        new ArchiveFile(temporary.resolve("none.tar"), READER, BackupEncryption.NONE),
         ErrorCode.BACKUP_NOT_FOUND,
         "There is no file");
   }
@@ -165,9 +167,15 @@ final class ArchiveRestoreTest {
     byte[] archive = archive();
     var unread = new ByteArrayInputStream(archive);
     for (long bytes : List.of(1L << 55, Long.MAX_VALUE)) {
-      assertRefused(new ArchiveStream(unread, bytes, 1, READER), ErrorCode.DISK_FULL, "disk space");
+      assertRefused(
+          new ArchiveStream(unread, bytes, 1, READER, BackupEncryption.NONE),
+          ErrorCode.DISK_FULL,
+          "disk space");
     }
-    assertRefused(new ArchiveStream(unread, -1, 1L << 55, READER), ErrorCode.DISK_FULL, "disk");
+    assertRefused(
+        new ArchiveStream(unread, -1, 1L << 55, READER, BackupEncryption.NONE),
+        ErrorCode.DISK_FULL,
+        "disk");
     assertThat(unread.available()).isEqualTo(archive.length);
   }
 

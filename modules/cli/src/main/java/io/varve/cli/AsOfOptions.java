@@ -3,10 +3,13 @@ package io.varve.cli;
 import io.varve.cli.formats.TimeArgument;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
+import io.varve.client.ConditionalTransaction;
 import io.varve.client.EntryReader;
+import io.varve.client.Scan;
 import io.varve.client.StorePoint;
 import io.varve.client.VarveClient;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -31,6 +34,16 @@ final class AsOfOptions {
   EntryReader of(VarveClient client) {
     StorePoint point = point();
     return point == null ? client : client.at(point);
+  }
+
+  /** Returns a reader that reads all {@code parts} at one revision. */
+  EntryReader of(VarveClient client, List<Scan> parts) {
+    return isNow() && parts.size() > 1
+        ? client.at(
+            client
+                .run(new ConditionalTransaction(List.of(), List.of(), List.of(), null))
+                .revision())
+        : of(client);
   }
 
   /** Returns null for the newest state. */

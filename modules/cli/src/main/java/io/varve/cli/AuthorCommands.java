@@ -8,6 +8,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveVersion;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -77,13 +78,13 @@ final class AuthorCommands {
   static void blame(
       @Mixin CommandContext context, @Mixin RangeOptions range, @Mixin AsOfOptions asOf) {
     VarveClient client = context.client();
+    List<Scan> parts = range.parts(context);
     Map<Long, VarveVersion> known = new HashMap<>();
     context
         .printer()
         .table(
             CommandOutput.commitHeader("KEY"),
-            asOf.of(client)
-                .scan(range.scan(context))
+            RangeOptions.read(parts, asOf.of(client, parts)::scan)
                 .map(entry -> CommandOutput.blamed(entry, version(client, entry, known))));
   }
 

@@ -2,6 +2,7 @@ package io.varve.cli;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -19,7 +20,14 @@ public interface BackupCheck {
    * @param endpoint the URL of an S3 server, or null for AWS
    * @param region the region of the bucket, or null to take the region from the environment
    */
-  record Location(String url, @Nullable String endpoint, @Nullable String region) {}
+  record Location(String url, @Nullable String endpoint, @Nullable String region, Keys keys) {}
+
+  /**
+   * The keys with which a backup is read.
+   *
+   * @param allowsUnencrypted whether plain text is accepted although there is a keyset
+   */
+  record Keys(@Nullable Path keysetFile, boolean allowsUnencrypted) {}
 
   /**
    * Returns the periods that can be restored from a continuous backup, in the format of {@code GET
@@ -36,5 +44,14 @@ public interface BackupCheck {
   JsonNode verify(Location location, LongConsumer bytesRead);
 
   /** Verifies the checksums of an archive, and returns the manifest of the archive. */
-  JsonNode verifyArchive(InputStream archive) throws IOException;
+  JsonNode verifyArchive(InputStream archive, Keys keys) throws IOException;
+
+  /** Whether an archive is encrypted. */
+  boolean isEncrypted(Path archive) throws IOException;
+
+  /**
+   * Returns the text of a keyset with a new primary key, and with all keys of {@code existing}
+   * unless that is null.
+   */
+  String newKey(@Nullable Path existing);
 }

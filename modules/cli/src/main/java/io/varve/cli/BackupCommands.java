@@ -48,15 +48,17 @@ final class BackupCommands {
       customSynopsis = {
         "varve backup [OPTIONS] FILE",
         "       varve backup [OPTIONS] list [URL]",
-        "       varve backup [OPTIONS] verify FILE|URL"
+        "       varve backup [OPTIONS] verify FILE|URL",
+        "       varve backup new-key KEYSET"
       })
   static ExitCode backup(
       @Mixin CommandContext context,
+      @Mixin KeysetOptions keyset,
       @Parameters(
-              paramLabel = "FILE|list|verify",
+              paramLabel = "FILE|ACTION",
               description =
                   "The file to write, or an action. verify exits with 3 if the backup is"
-                      + " damaged.")
+                      + " damaged. new-key creates a keyset, or adds a new primary key to it.")
           String first,
       @Parameters(
               arity = "0..1",
@@ -78,12 +80,14 @@ final class BackupCommands {
           @Nullable String region)
       throws IOException {
     var environment = context.shell().environment();
+    BackupCheck.Keys keys = keyset.keys(context);
     var location =
         backup != null && URL.matcher(backup).matches()
             ? new BackupCheck.Location(
                 backup,
                 endpoint == null ? environment.get("VARVE_BACKUP_ENDPOINT") : endpoint,
-                region == null ? environment.get("VARVE_BACKUP_REGION") : region)
+                region == null ? environment.get("VARVE_BACKUP_REGION") : region,
+                keys)
             : null;
     if (location == null && (endpoint != null || region != null)) {
       throw usage("--endpoint and --region need the URL of a backup, such as s3://bucket/path.");
@@ -97,11 +101,12 @@ final class BackupCommands {
         }
         return list(context, location);
       }
+      case "new-key" -> newKey(context, backup);
       case "verify" -> {
         if (location != null) {
           verify(context, location);
         } else if (backup != null) {
-          print(context, verify(context, Path.of(backup)));
+          print(context, verify(context, Path.of(backup), keys));
         } else {
           throw usage("Name the backup: varve backup verify FILE, or varve backup verify URL.");
         }
@@ -110,7 +115,7 @@ final class BackupCommands {
         if (backup != null || first.equals("-") || URL.matcher(first).matches()) {
           throw usage("Name one file to write, or the action list or verify.");
         }
-        print(context, save(context, Path.of(first).toAbsolutePath(), force));
+        print(context, save(context, Path.of(first).toAbsolutePath(), force, keys));
       }
     }
     return ExitCode.OK;
@@ -120,15 +125,15 @@ final class BackupCommands {
    * Downloads a backup to a temporary file, and gives the file its final name only after the file
    * is complete, verified and synced.
    */
-  private static JsonNode save(CommandContext context, Path file, boolean force)
-      throws IOException {
+  private static JsonNode save(
+      CommandContext context, Path file, boolean force, BackupCheck.Keys keys) throws IOException {
     requireWritable(file, force);
     Path directory = Objects.requireNonNull(file.getParent());
     Path partial = Files.createTempFile(directory, file.getFileName() + ".", ".partial");
     partial.toFile().deleteOnExit(); // for Ctrl-C
     try {
       download(context, partial);
-      JsonNode manifest = verify(context, partial);
+      JsonNode manifest = verifyIfReadable(context, partial, keys);
       requireWritable(file, force);
       DurableRename.replace(partial, file);
       return manifest;
@@ -164,13 +169,16 @@ final class BackupCommands {
     }
   }
 
-  private static JsonNode verify(CommandContext context, Path file) throws IOException {
+  private static JsonNode verify(CommandContext context, Path file, BackupCheck.Keys keys)
+      throws IOException {
     if (Files.notExists(file) || Files.isDirectory(file)) {
       throw new CommandException(ExitCode.NOT_FOUND, "There is no file " + file + '.');
     }
     try (InputStream archive = Files.newInputStream(file);
         ByteProgress progress = new ByteProgress(context.shell(), "Verifying")) {
-      return context.backupCheck().verifyArchive(progress.counting(archive, Files.size(file)));
+      return context
+          .backupCheck()
+          .verifyArchive(progress.counting(archive, Files.size(file)), keys);
     }
   }
 
@@ -237,6 +245,7 @@ final class BackupCommands {
               + " from the server's continuous backup.")
   static void restore(
       @Mixin CommandContext context,
+      @Mixin KeysetOptions keyset,
       @Parameters(
               arity = "0..1",
               paramLabel = "ID|FILE",
@@ -287,7 +296,7 @@ final class BackupCommands {
           "A running server restores only from its own varve.backup.url: use --to or --from. To"
               + " restore from another URL, start the server with --varve.restore=URL.");
     } else {
-      restored = upload(context, admin, Path.of(source), replaced);
+      restored = upload(context, admin, Path.of(source), replaced, keyset.keys(context));
     }
     restored.warnings().forEach(warning -> context.shell().err().println("Warning: " + warning));
     ObjectNode result = (ObjectNode) parse(restored.json());
@@ -299,10 +308,14 @@ final class BackupCommands {
    * and shows the user what the file contains.
    */
   private static RestoreReport upload(
-      CommandContext context, VarveAdmin admin, Path file, @Nullable String replaced)
+      CommandContext context,
+      VarveAdmin admin,
+      Path file,
+      @Nullable String replaced,
+      BackupCheck.Keys keys)
       throws IOException {
-    JsonNode manifest = verify(context, file);
-    if (replaced == null) {
+    JsonNode manifest = verifyIfReadable(context, file, keys);
+    if (replaced == null && manifest.has("storeId")) {
       ObjectNode shown = ((ObjectNode) manifest).retain("storeId", "revision", "createdAt", "keys");
       context.shell().err().println("The backup has " + CommandOutput.element(shown).text());
     }
@@ -338,5 +351,60 @@ final class BackupCommands {
 
   private static JsonNode parse(String json) {
     return JsonMapper.shared().readTree(json);
+  }
+
+  /** A machine that only carries encrypted backups should not need their key. */
+  private static JsonNode verifyIfReadable(CommandContext context, Path file, BackupCheck.Keys keys)
+      throws IOException {
+    if (keys.keysetFile() != null
+        || !Files.isRegularFile(file)
+        || !context.backupCheck().isEncrypted(file)) {
+      return verify(context, file, keys);
+    }
+    context
+        .shell()
+        .err()
+        .println(
+            "The backup is encrypted, and was not verified here. To verify it, add --keyset-file.");
+    return CommandOutput.object().put("encrypted", true).put("bytes", Files.size(file));
+  }
+
+  private static void newKey(CommandContext context, @Nullable String name) throws IOException {
+    if (name == null) {
+      throw usage("Name the file: varve backup new-key KEYSET.");
+    }
+    boolean exists = Files.exists(Path.of(name));
+    Path file = exists ? Path.of(name).toRealPath() : Path.of(name).toAbsolutePath();
+    requireWritable(file, true);
+    String keyset = context.backupCheck().newKey(exists ? file : null);
+    DurableRename.write(file, keyset);
+    context
+        .shell()
+        .err()
+        .println(
+            (exists
+                    ? "Added a new primary key; the older keys still decrypt."
+                    : "Created the keyset.")
+                + " Keep a copy of the file elsewhere: without it, no backup can be restored.");
+  }
+
+  /** The options for encrypted backups. */
+  static final class KeysetOptions {
+    @Option(
+        names = "--keyset-file",
+        paramLabel = "KEYSET",
+        description = "The keys of an encrypted backup (default: VARVE_BACKUP_KEYSETFILE).")
+    private @Nullable Path file;
+
+    @Option(
+        names = "--allow-unencrypted",
+        description = "With a keyset, also accept what is not encrypted.")
+    private boolean allowsUnencrypted;
+
+    BackupCheck.Keys keys(CommandContext context) {
+      String variable = context.shell().environment().get("VARVE_BACKUP_KEYSETFILE");
+      return new BackupCheck.Keys(
+          file == null && variable != null ? Path.of(variable) : file, allowsUnencrypted);
+    }
   }
 }

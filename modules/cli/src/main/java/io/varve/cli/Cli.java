@@ -2,6 +2,7 @@ package io.varve.cli;
 
 import io.varve.cli.formats.TimeArgument;
 import io.varve.cli.output.CommandException;
+import io.varve.cli.output.CommandGroups;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.NearestCommand;
@@ -41,6 +42,7 @@ import picocli.CommandLine.TypeConversionException;
 /** The command line: runs one command, and returns an exit code that tells how it ended. */
 @Command(
     name = "varve",
+    commandListHeading = "",
     addMethodSubcommands = false, // the commands of this class are added last
     description = "A transactional key-value store that keeps its past.",
     footer = {
@@ -62,6 +64,7 @@ public final class Cli {
           TransferCommands.class,
           LockCommands.class,
           QueueCommands.class,
+          AccessCommands.class,
           AdminCommands.class,
           MemberCommands.class,
           BackupCommands.class,
@@ -287,6 +290,8 @@ public final class Cli {
           }
         };
     CommandLine root = withVersion(withHelp(new CommandLine(new Cli(context, check), factory)));
+    root.getHelpSectionMap()
+        .put(CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::render);
     root.setExpandAtFiles(false); // a key, a value or a message may begin with @
     for (Method method : commands) {
       Command annotation = method.getAnnotation(Command.class);
@@ -333,6 +338,9 @@ public final class Cli {
   }
 
   private static int failed(Exception e, CommandContext context, ParseResult parsed) {
+    if (e instanceof VarveException && e.getCause() instanceof CommandException ofLogin) {
+      return failed(ofLogin, context, parsed);
+    }
     Exception cause =
         e instanceof UncheckedIOException && e.getCause() instanceof IOException io ? io : e;
     String message =

@@ -9,6 +9,8 @@ import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
+import io.varve.client.CallerInfo;
+import io.varve.client.Scan;
 import io.varve.client.VarveAdmin;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -74,6 +77,7 @@ final class CommandContext implements AutoCloseable {
   private final @Nullable BackupCheck backupCheck;
   private @Nullable ConnectionSettings connection;
   private @Nullable VarveClient client;
+  private @Nullable CallerInfo caller;
 
   CommandContext(ShellEnvironment shell, @Nullable BackupCheck backupCheck) {
     this.shell = shell;
@@ -118,6 +122,23 @@ final class CommandContext implements AutoCloseable {
       connection = ConnectionSettings.of(url, tokenFile, tls, profile, shell.environment());
     }
     return connection;
+  }
+
+  CallerInfo caller() {
+    if (caller == null) {
+      caller = client().caller();
+    }
+    return caller;
+  }
+
+  /**
+   * Returns the parts of a range that the caller may read, in the order of the scan. If there is no
+   * such part, returns the range, so that the server refuses it.
+   */
+  List<Scan> readable(Scan range) {
+    List<Scan> parts =
+        caller().rights().read().stream().flatMap(own -> range.intersection(own).stream()).toList();
+    return parts.isEmpty() ? List.of(range) : range.reverse() ? parts.reversed() : parts;
   }
 
   VarveAdmin admin() {

@@ -4,9 +4,11 @@ import io.varve.client.EntryReader;
 import io.varve.client.Scan;
 import io.varve.client.VarveKey;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +23,7 @@ final class FolderLister {
 
   private final EntryReader reader;
   private final int depth;
-  private final @Nullable VarveKey end;
+  private @Nullable VarveKey end;
   private @Nullable VarveKey start;
   private boolean isExhausted;
 
@@ -59,8 +61,33 @@ final class FolderLister {
   }
 
   /** Reads the keys and folders lazily. */
-  Stream<VarveKey> read() {
-    return Stream.generate(this::nextPage).takeWhile(page -> !page.isEmpty()).flatMap(Set::stream);
+  Stream<VarveKey> read(Function<Scan, List<Scan>> readable) {
+    Iterator<Scan> parts = readable.apply(Scan.range(start, end)).iterator();
+    isExhausted = true;
+    return Stream.generate(() -> nextPage(parts))
+        .takeWhile(page -> !page.isEmpty())
+        .flatMap(Set::stream);
+  }
+
+  /**
+   * Goes on to the next readable part when a part has ended. A folder that has several parts is
+   * listed once.
+   */
+  private Set<VarveKey> nextPage(Iterator<Scan> parts) {
+    Set<VarveKey> rows = nextPage();
+    while (rows.isEmpty() && parts.hasNext()) {
+      parts
+          .next()
+          .intersection(Scan.range(start, null))
+          .ifPresent(
+              rest -> {
+                start = rest.start();
+                end = rest.end();
+                isExhausted = false;
+              });
+      rows = nextPage();
+    }
+    return rows;
   }
 
   /** Reads the next page. After the last page, the result is empty. */
@@ -80,7 +107,7 @@ final class FolderLister {
               ? VarveKey.of(Arrays.copyOf(bytes, bytes.length + 1))
               : prefixEnd(row.bytes());
     }
-    isExhausted = page.size() < PAGE;
+    isExhausted = page.size() < PAGE || (start != null && end != null && start.compareTo(end) >= 0);
     return rows;
   }
 

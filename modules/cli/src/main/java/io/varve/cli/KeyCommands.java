@@ -5,6 +5,7 @@ import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
+import io.varve.cli.output.Secrets;
 import io.varve.client.ConditionalTransaction;
 import io.varve.client.ConditionalTransactionResult;
 import io.varve.client.ForbiddenException;
@@ -193,6 +194,7 @@ final class KeyCommands {
   @Command(name = "history", description = "Lists the versions of a key, newest first.")
   static void history(
       @Mixin CommandContext context,
+      @Mixin Secrets.RevealOption reveal,
       @Parameters(paramLabel = "KEY") VarveKey key,
       @Option(names = "--limit", paramLabel = "N", description = "Maximum number of versions.")
           @Nullable Integer limit) {
@@ -201,6 +203,7 @@ final class KeyCommands {
     KeyHistory history = client.history(key, limit);
     List<VarveVersion> versions = new ArrayList<>(history.versions());
     int shown = versions.size();
+    Secrets secrets = reveal.of(context::caller);
     if (history.more() && printer.isPretty()) { // the oldest shown version needs a predecessor
       versions.addAll(client.history(key, 1, versions.getLast().revision()).versions());
     }
@@ -209,7 +212,8 @@ final class KeyCommands {
         IntStream.range(0, shown)
             .mapToObj(
                 i ->
-                    CommandOutput.version(
+                    secrets.version(
+                        key,
                         versions.get(i),
                         i + 1 < versions.size() ? versions.get(i + 1).written() : null)));
     if (shown == 0) {

@@ -124,8 +124,9 @@ final class NewTokenCommand {
 
         %s
 
-        For the server, in a file such as application.yml:
+        For the server, at the end of a file such as application.yml:
 
+        ---
         varve:
           security:
             mode: token

@@ -6,9 +6,11 @@ import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.QueueViews;
+import io.varve.cli.output.Secrets;
 import io.varve.client.JobInfo;
 import io.varve.client.Scan;
 import io.varve.client.VarveClient;
+import io.varve.client.VarveKey;
 import io.varve.client.VarveQueue;
 import io.varve.client.VarveValue;
 import java.util.List;
@@ -120,7 +122,8 @@ final class QueueCommands {
               defaultValue = "20",
               description =
                   "Maximum number of jobs to list (default: ${DEFAULT-VALUE}; at most 1000).")
-          int limit) {
+          int limit,
+      @Mixin Secrets.RevealOption reveal) {
     List<String> words = arguments == null ? List.of() : arguments;
     boolean lists = action == Action.JOBS || action == Action.DEAD;
     if (words.isEmpty() != (lists || isAll || action == Action.MIGRATE)
@@ -138,9 +141,10 @@ final class QueueCommands {
                   }));
     }
     VarveQueue queue = message.client(context).queue(name);
+    boolean isSecret = lists && reveal.of(context::caller).hides(VarveKey.of(name));
     return switch (action) {
-      case JOBS -> list(context, queue.jobs(limit), limit, "jobs");
-      case DEAD -> list(context, queue.deadLetters(limit), limit, "dead letters");
+      case JOBS -> list(context, queue.jobs(limit), limit, "jobs", isSecret);
+      case DEAD -> list(context, queue.deadLetters(limit), limit, "dead letters", isSecret);
       case ADD -> add(context, queue, words);
       case MIGRATE ->
           migrate(
@@ -153,8 +157,12 @@ final class QueueCommands {
     };
   }
 
-  private static ExitCode list(CommandContext context, List<JobInfo> jobs, int limit, String kind) {
-    if (context.printer().table(QueueViews.JOB_HEADER, jobs.stream().map(QueueViews::job)) == 0) {
+  private static ExitCode list(
+      CommandContext context, List<JobInfo> jobs, int limit, String kind, boolean isSecret) {
+    if (context
+            .printer()
+            .table(QueueViews.JOB_HEADER, jobs.stream().map(job -> QueueViews.job(job, isSecret)))
+        == 0) {
       tell(context, "The queue has no " + kind + '.');
     } else if (jobs.size() == limit) {
       tell(context, "These are the first %s %s; see --limit.".formatted(limit, kind));

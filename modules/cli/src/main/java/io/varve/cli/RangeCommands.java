@@ -5,6 +5,7 @@ import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
+import io.varve.cli.output.Secrets;
 import io.varve.client.EntryReader;
 import io.varve.client.Scan;
 import io.varve.client.StorePoint;
@@ -38,7 +39,7 @@ final class RangeCommands {
           @Nullable String folder) {
     byte[] path = KeyEscaping.read(folder == null ? "" : folder);
     var level = new FolderLister(asOf.of(context.client()), path);
-    long found = context.printer().all(level.read().map(CommandOutput::key));
+    long found = context.printer().all(level.read(context::readable).map(CommandOutput::key));
     if (found == 0) {
       throw new CommandException(ExitCode.NOT_FOUND, "There are no keys in this folder.");
     }
@@ -51,12 +52,15 @@ final class RangeCommands {
   static void completeKey(
       @Mixin CommandContext context, @Parameters(paramLabel = "WORD") String word) {
     var level = FolderLister.startingWith(context.clientForOneRead(), KeyEscaping.read(word));
-    context.printer().all(level.read().limit(MAX_COMPLETIONS).map(CommandOutput::key));
+    context
+        .printer()
+        .all(level.read(context::readable).limit(MAX_COMPLETIONS).map(CommandOutput::key));
   }
 
   @Command(name = "scan", description = "Prints the entries of a range, in key order.")
   static void scan(
       @Mixin CommandContext context,
+      @Mixin Secrets.RevealOption reveal,
       @Mixin RangeOptions range,
       @Mixin AsOfOptions asOf,
       @Option(names = "--reverse", description = "Descending key order.") boolean reverse,
@@ -64,14 +68,19 @@ final class RangeCommands {
           @Nullable Integer limit,
       @Option(names = "--keys-only", description = "Print keys without their values.")
           boolean keysOnly) {
-    Scan scan = reverse ? range.scan(context).reversed() : range.scan(context);
-    scan = limit == null ? scan : scan.pageSize(Math.clamp(limit, 1, 10_000));
-    EntryReader reader = asOf.of(context.client());
+    List<Scan> named = range.parts(context);
+    List<Scan> parts =
+        (reverse ? named.reversed().stream().map(Scan::reversed) : named.stream())
+            .map(part -> limit == null ? part : part.pageSize(Math.clamp(limit, 1, 10_000)))
+            .toList();
+    EntryReader reader = asOf.of(context.client(), parts);
     Stream<CommandOutput> results =
         keysOnly
-            ? reader.keys(scan).map(CommandOutput::key)
-            : (limit == null ? entries(context.client(), asOf, scan) : reader.scan(scan))
-                .map(CommandOutput::entry);
+            ? RangeOptions.read(parts, reader::keys).map(CommandOutput::key)
+            : (limit == null && parts.size() == 1
+                    ? entries(context.client(), asOf, parts.getFirst())
+                    : RangeOptions.read(parts, reader::scan))
+                .map(reveal.of(context::caller)::entry);
     results = limit == null ? results : results.limit(limit);
     if (keysOnly) {
       context.printer().all(results);
@@ -91,6 +100,7 @@ final class RangeCommands {
   @Command(name = "watch", description = "Streams the commits in a range until interrupted.")
   static void watch(
       @Mixin CommandContext context,
+      @Mixin Secrets.RevealOption reveal,
       @Mixin RangeOptions range,
       @Option(
               names = "--after",
@@ -99,6 +109,7 @@ final class RangeCommands {
           @Nullable StorePoint after,
       @Option(names = "--limit", paramLabel = "N", description = "Exit after N commits.")
           @Nullable Long limit) {
+    Secrets secrets = reveal.of(context::caller);
     Watch watch = context.client().watch(range.scan(context));
     watch =
         after == null
@@ -108,7 +119,7 @@ final class RangeCommands {
     try (WatchStream events = watch.open()) {
       for (long left = limit == null ? Long.MAX_VALUE : limit; left > 0 && events.hasNext(); ) {
         if (events.next() instanceof WatchEvent.Commit commit) {
-          printer.one(CommandOutput.commit(commit));
+          printer.one(CommandOutput.commit(commit, secrets));
           left--;
         }
       }

@@ -2,6 +2,9 @@ package io.varve.cli;
 
 import io.varve.client.Scan;
 import io.varve.client.VarveKey;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 
 /** The options that name a key, a prefix, or a range of keys. */
@@ -17,5 +20,22 @@ final class RangeOptions {
     VarveKey key = named.key(context);
     Scan scan = bounds.scan(key == null ? named.prefix() : key);
     return key == null ? scan : Scan.key(key);
+  }
+
+  /**
+   * Returns the range that the options name. Without these options, returns the ranges that the
+   * caller may read.
+   */
+  List<Scan> parts(CommandContext context) {
+    Scan scan = scan(context);
+    return scan.equals(Scan.all()) ? context.readable(scan) : List.of(scan);
+  }
+
+  /**
+   * Reads the parts one after another. An iterator over {@link Stream#flatMap} would hold each part
+   * in memory.
+   */
+  static <T> Stream<T> read(List<Scan> parts, Function<Scan, Stream<T>> reader) {
+    return parts.stream().map(reader).reduce(Stream::concat).orElseGet(Stream::empty);
   }
 }

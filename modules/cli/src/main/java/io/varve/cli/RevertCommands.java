@@ -5,6 +5,8 @@ import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
+import io.varve.cli.output.RevertPreview;
+import io.varve.cli.output.Secrets;
 import io.varve.client.CommitInfo;
 import io.varve.client.Conditional;
 import io.varve.client.MissingKeys;
@@ -17,6 +19,7 @@ import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,7 @@ final class RevertCommands {
   @Command(name = "diff", description = "Shows what has changed between two revisions or times.")
   static ExitCode diff(
       @Mixin CommandContext context,
+      @Mixin Secrets.RevealOption reveal,
       @Mixin RangeOptions range,
       @Option(
               names = "--from",
@@ -51,24 +55,29 @@ final class RevertCommands {
           boolean keysOnly,
       @Option(names = "--skip-missing", description = SKIP_MISSING) boolean skipsMissing) {
     VarveClient client = context.client();
-    Scan keys = range.scan(context);
+    List<Scan> parts = range.parts(context);
     MissingKeys missing =
         skipsMissing
-            ? tellMissing(context, client.diffKeys(keys.pageSize(1), from, to))
+            ? tellMissing(
+                context,
+                parts.stream()
+                    .flatMap(keys -> client.diffKeys(keys.pageSize(1), from, to).limit(1)))
             : MissingKeys.REFUSE;
     context
         .printer()
         .all(
             keysOnly
-                ? client.diffKeys(keys, from, to, missing).map(CommandOutput::key)
-                : client.diff(keys, from, to, missing).map(CommandOutput::difference));
+                ? RangeOptions.read(parts, keys -> client.diffKeys(keys, from, to, missing))
+                    .map(CommandOutput::key)
+                : RangeOptions.read(parts, keys -> client.diff(keys, from, to, missing))
+                    .map(reveal.of(context::caller)::difference));
     return missing == MissingKeys.SKIP ? ExitCode.CONFLICT : ExitCode.OK;
   }
 
   /** Begins a comparison that refuses missing keys, and prints which keys must be skipped. */
   private static MissingKeys tellMissing(CommandContext context, Stream<?> strict) {
     try (strict) {
-      var _ = strict.findFirst();
+      var _ = strict.toList();
       return MissingKeys.REFUSE;
     } catch (VarveException e) {
       if (!e.code().equals("REVISION_PRUNED")) {
@@ -90,6 +99,7 @@ final class RevertCommands {
       footer = "Exits with 1 if there is nothing to revert, and with 3 if keys were skipped.")
   static ExitCode revert(
       @Mixin CommandContext context,
+      @Mixin Secrets.RevealOption reveal,
       @Mixin RangeOptions range,
       @Mixin RevertOptions options,
       @Mixin ConfirmOption confirmation,
@@ -97,8 +107,14 @@ final class RevertCommands {
     VarveClient client = message.client(context);
     Revert revert = options.relaxed(options.revert(range.scan(context)));
     Function<Revert, RevertResult> send = request -> options.send(client, options.relaxed(request));
+    var preview = new RevertPreview(client, revert, context.shell().err());
+    long olderSecrets = preview.warnOfOlderSecrets(context.caller().secrets());
     if (!options.isDryRun && confirmation.asks(context)) {
-      confirm(context, options, send.apply(revert.asDryRun()));
+      confirm(
+          context,
+          options,
+          send.apply(revert.asDryRun()),
+          plan -> preview.show(plan, reveal.of(context::caller)));
     }
     RevertResult result;
     if (options.isDryRun) {
@@ -108,9 +124,9 @@ final class RevertCommands {
     } else {
       result = send.apply(revert);
     }
-    context.printer().one(CommandOutput.reverted(result));
+    context.printer().one(CommandOutput.reverted(result, olderSecrets));
     if (options.isDryRun && context.printer().isText()) {
-      ConfirmOption.show(context, result.firstKeys(), result.keys());
+      preview.show(result, reveal.of(context::caller));
     }
     tellLeftAlone(context, revert, result);
     if (result.keys() == 0) {
@@ -172,12 +188,17 @@ final class RevertCommands {
    * Asks the user to confirm a revert. If the range is written after the prompt, the revert fails,
    * because the user has not seen that write.
    */
-  private static void confirm(CommandContext context, RevertOptions options, RevertResult plan) {
+  private static void confirm(
+      CommandContext context,
+      RevertOptions options,
+      RevertResult plan,
+      Consumer<RevertResult> preview) {
     if (plan.keys() > 1 && (options.isInParts || !plan.tooLarge())) {
       String effect =
-          "This reverts %%s keys: %s added, %s changed, %s removed."
-              .formatted(plan.added(), plan.changed(), plan.removed());
-      ConfirmOption.confirmKeys(context, effect, plan.firstKeys(), plan.keys());
+          "This reverts %s keys: %s added, %s changed, %s removed."
+              .formatted(plan.keys(), plan.added(), plan.changed(), plan.removed());
+      preview.accept(plan);
+      context.confirm(effect);
       if (options.since == null && options.commit == null) {
         options.since = plan.revision();
       }
@@ -187,6 +208,7 @@ final class RevertCommands {
   @Command(name = "show", description = "Shows one commit, and what it changed.")
   static void show(
       @Mixin CommandContext context,
+      @Mixin Secrets.RevealOption reveal,
       @Parameters(paramLabel = "REVISION") long revision,
       @Option(
               names = "--prefix",
@@ -196,9 +218,13 @@ final class RevertCommands {
     VarveClient client = context.client();
     Scan range = prefix == null ? Scan.all() : Scan.prefix(prefix);
     CommitInfo commit = client.commit(revision);
-    MissingKeys missing = tellMissing(context, client.changes(revision, range.pageSize(1)));
+    MissingKeys missing =
+        tellMissing(context, client.changes(revision, range.pageSize(1)).limit(1));
     List<CommandOutput> changes =
-        client.changes(revision, range, missing).map(CommandOutput::difference).toList();
+        client
+            .changes(revision, range, missing)
+            .map(reveal.of(context::caller)::difference)
+            .toList();
     context.printer().one(CommandOutput.shown(commit, changes, missing == MissingKeys.REFUSE));
   }
 

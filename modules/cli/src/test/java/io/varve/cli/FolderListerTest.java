@@ -8,6 +8,7 @@ import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -55,7 +56,7 @@ final class FolderListerTest {
 
   private Stream<String> list(String folder) {
     return new FolderLister(keys, folder.getBytes(StandardCharsets.UTF_8))
-        .read()
+        .read(List::of)
         .map(VarveKey::text);
   }
 

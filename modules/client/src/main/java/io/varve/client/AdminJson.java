@@ -9,7 +9,10 @@ import static io.varve.client.ResponseJson.textOrNull;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 
 /** Reads the responses to the calls of {@link VarveAdmin}, by the rules of {@link ResponseJson}. */
@@ -185,5 +188,51 @@ final class AdminJson {
 
   private static ClusterInfo.Member member(JsonNode json) {
     return new ClusterInfo.Member(text(json, "id"), text(json, "address"), text(json, "http"));
+  }
+
+  /** A server of version 0.4.0 sends only the name and the actions. */
+  static CallerInfo caller(JsonNode json) {
+    String name = ResponseJson.text(json, "name");
+    return new CallerInfo(
+        json.path("author").asString(name),
+        json.path("id").asString(name),
+        ResponseJson.list(json.path("groups"), JsonNode::stringValue),
+        rights(json),
+        ranges(json.path("secrets")),
+        json.toString());
+  }
+
+  static AccessInfo access(JsonNode json) {
+    return new AccessInfo(
+        ResponseJson.list(json.required("entries"), AdminJson::accessEntry),
+        ResponseJson.textOrNull(json, "error"));
+  }
+
+  private static AccessInfo.Entry accessEntry(JsonNode json) {
+    return new AccessInfo.Entry(
+        ResponseJson.text(json, "name"),
+        ResponseJson.list(json.required("members"), JsonNode::stringValue),
+        rights(json),
+        ResponseJson.expiresAt(json),
+        json.toString());
+  }
+
+  private static CallerInfo.Rights rights(JsonNode owner) {
+    Map<String, List<Scan>> all = new TreeMap<>();
+    owner
+        .required("actions")
+        .forEach(
+            right -> all.put(ResponseJson.text(right, "action"), ranges(right.path("ranges"))));
+    List<Scan> read = Objects.requireNonNullElse(all.remove("read"), List.of());
+    List<Scan> write = Objects.requireNonNullElse(all.remove("write"), List.of());
+    return new CallerInfo.Rights(read, write, List.copyOf(all.keySet()));
+  }
+
+  private static List<Scan> ranges(JsonNode bounds) {
+    return ResponseJson.list(
+        bounds,
+        range ->
+            Scan.range(
+                ResponseJson.keyOrNull(range, "start"), ResponseJson.keyOrNull(range, "end")));
   }
 }

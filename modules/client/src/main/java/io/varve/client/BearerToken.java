@@ -1,5 +1,11 @@
 package io.varve.client;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +38,28 @@ final class BearerToken {
   /** Asks {@code source} for a token for every request. */
   static BearerToken from(Supplier<String> source) {
     return new BearerToken(source);
+  }
+
+  /**
+   * Sends the token that a file has at each request, or its last token while the file is being
+   * replaced.
+   */
+  static BearerToken in(Path file) {
+    var last = new AtomicReference<>("");
+    return new BearerToken(
+        () -> {
+          try {
+            String now = Files.readString(file).strip();
+            if (FORM.matcher(now).matches()) {
+              last.set(now);
+            }
+          } catch (IOException e) {
+            if ("".equals(last.get())) {
+              throw new UncheckedIOException("Cannot read the token file " + file + ".", e);
+            }
+          }
+          return Objects.requireNonNull(last.get());
+        });
   }
 
   /**

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -33,6 +34,8 @@ final class BulkLoader {
    * lost. A refusal at the start arrives immediately, because the body is sent only when the server
    * asks for it.
    *
+   * The limit is below the 1 MB that nginx accepts by default.
+   *
    * Within a request, the operations are sent in blocks. The source waits while the server is busy,
    * and is never held in memory as a whole.
    */
@@ -57,7 +60,7 @@ final class BulkLoader {
    * @param bytes the number of bytes after which no further block is added to a request
    */
   record PartLimits(long operations, long bytes) {
-    static final PartLimits DEFAULT = new PartLimits(250_000, 64L << 20);
+    static final PartLimits DEFAULT = new PartLimits(250_000, 1_000_000);
   }
 
   private final HttpTransport transport;
@@ -71,6 +74,9 @@ final class BulkLoader {
    * server reports for the current request.
    */
   private long sentBefore;
+
+  /** The line that did not fit into the last request, or no bytes. */
+  private byte[] overflow = {};
 
   BulkLoader(HttpTransport transport, PartLimits limits, Consumer<? super BulkChunk> progress) {
     this.transport = transport;
@@ -95,7 +101,7 @@ final class BulkLoader {
 
   private boolean hasNext(Iterator<?> source) {
     try {
-      return source.hasNext();
+      return overflow.length > 0 || source.hasNext();
     } catch (RuntimeException e) {
       throw sourceFailed(e);
     }
@@ -147,11 +153,18 @@ final class BulkLoader {
       isAsked = true;
       var lines = new ByteArrayOutputStream(2 * BLOCK_BYTES);
       JsonGenerator json = RequestJson.lines(lines);
-      int wholeBytes = 0; // without the operation that failed halfway
+      lines.writeBytes(overflow);
+      operations = overflow.length > 0 ? 1 : 0;
+      overflow = new byte[0];
+      int wholeBytes = lines.size(); // without the operation that failed halfway
       long bytes = 0;
       try {
         while (operations < limits.operations() && bytes < limits.bytes() && source.hasNext()) {
           RequestJson.line(Objects.requireNonNull(source.next()), json);
+          if (operations > 0 && bytes + lines.size() > limits.bytes()) {
+            overflow = Arrays.copyOfRange(lines.toByteArray(), wholeBytes, lines.size());
+            break;
+          }
           operations++;
           wholeBytes = lines.size();
           if (wholeBytes >= BLOCK_BYTES) {

@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -95,10 +96,15 @@ final class Response {
   }
 
   private Problem unknownProblem() {
+    String remedy =
+        status() == HttpURLConnection.HTTP_ENTITY_TOO_LARGE
+            ? " A proxy limits the size of requests. Raise its limit (client_max_body_size in"
+                  + " nginx), or call a node directly."
+            : "";
     return Problem.of(
         status(),
         Problem.UNEXPECTED_RESPONSE,
-        call.name() + " got status " + status() + ".",
+        call.name() + " got status " + status() + "." + remedy,
         false);
   }
 

@@ -112,7 +112,7 @@ final class ResponseJson {
         .expiringAt(expiresAt(object));
   }
 
-  private static @Nullable Instant expiresAt(JsonNode object) {
+  static @Nullable Instant expiresAt(JsonNode object) {
     String time = textOrNull(object, "expiresAt");
     return time == null ? null : Instant.parse(time);
   }

@@ -1,6 +1,9 @@
 package io.varve.client;
 
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +91,26 @@ public record Scan(
       }
     }
     return null;
+  }
+
+  /**
+   * Returns the keys that are also in {@code other}, if there can be any. The order and the page
+   * size are those of this scan.
+   */
+  public Optional<Scan> intersection(Scan other) {
+    VarveKey from =
+        Stream.of(prefix, start, other.prefix, other.start)
+            .filter(Objects::nonNull)
+            .max(VarveKey::compareTo)
+            .orElse(null);
+    VarveKey to =
+        Stream.of(upperBound(), other.upperBound())
+            .filter(Objects::nonNull)
+            .min(VarveKey::compareTo)
+            .orElse(null);
+    return from != null && to != null && from.compareTo(to) >= 0
+        ? Optional.empty()
+        : Optional.of(new Scan(null, from, to, reverse, pageSize));
   }
 
   /** Returns a copy of this scan that reads the keys in the opposite order. */

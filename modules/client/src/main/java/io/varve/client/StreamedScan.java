@@ -19,8 +19,11 @@ final class StreamedScan extends Spliterators.AbstractSpliterator<VarveEntry> {
   private final HttpTransport transport;
   private final Scan range;
 
-  /** The revision that is read, or null if the server is standalone. */
+  /** The revision at which the scan resumes. */
   private final @Nullable String revision;
+
+  /** Whether another node can continue a scan that has failed. */
+  private final boolean isOfCluster;
 
   /** The {@code Date} of the first response, or null. */
   private final @Nullable String date;
@@ -40,11 +43,8 @@ final class StreamedScan extends Spliterators.AbstractSpliterator<VarveEntry> {
     this.date = first.header("Date").orElse(null);
     this.response = first;
     this.reader = new EntryStreamReader(first);
-    this.revision =
-        first
-            .header(Endpoint.NODE_HEADER)
-            .flatMap(node -> first.header("Varve-Revision"))
-            .orElse(null);
+    this.revision = first.header("Varve-Revision").orElse(null);
+    this.isOfCluster = first.header(Endpoint.NODE_HEADER).isPresent();
   }
 
   /** Requests the entries of a range. The caller must close the stream. */
@@ -81,7 +81,9 @@ final class StreamedScan extends Spliterators.AbstractSpliterator<VarveEntry> {
         return entry;
       } catch (VarveException e) {
         backoff = backoff == null ? transport.backoff() : backoff;
-        if (revision == null || isClosed || !e.isTransient() || !backoff.pause(e.retryAfter())) {
+        // A token can expire during a long scan, and the next request has the renewed token.
+        boolean mayResume = e.code().equals("UNAUTHENTICATED") || (isOfCluster && e.isTransient());
+        if (revision == null || isClosed || !mayResume || !backoff.pause(e.retryAfter())) {
           throw e;
         }
         resume(e);

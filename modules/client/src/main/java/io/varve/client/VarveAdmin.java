@@ -75,6 +75,11 @@ public final class VarveAdmin {
     return transport.send(LIMITS).read(AdminJson::limits);
   }
 
+  /** Returns the grants and tokens that are in effect on the node. */
+  public AccessInfo access() {
+    return transport.send(Call.read("/v1/admin/access")).read(AdminJson::access);
+  }
+
   /**
    * Returns the id of the store that the server has open. The id changes when the store is
    * restored. This call requires no particular role.

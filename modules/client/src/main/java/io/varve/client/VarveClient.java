@@ -1,6 +1,7 @@
 package io.varve.client;
 
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -663,6 +664,11 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     return new VarveAdmin(transport);
   }
 
+  /** Returns who the server takes this client for, and what the client may do. */
+  public CallerInfo caller() {
+    return transport.send(Call.read("/v1/caller")).read(AdminJson::caller);
+  }
+
   /**
    * Closes the client. This method aborts all running calls, ends all watches and caches, and
    * closes all connections. Later calls fail without being sent. Any locks and jobs that the client
@@ -776,6 +782,15 @@ public final class VarveClient implements EntryReader, AutoCloseable {
      */
     public Builder token(Supplier<String> source) {
       token = BearerToken.from(source);
+      return this;
+    }
+
+    /**
+     * Reads the token from a file for every attempt, so that watches, locks and other long work
+     * take up a renewed token. While the file is missing or empty, its last token is sent.
+     */
+    public Builder tokenFile(Path file) {
+      token = BearerToken.in(file);
       return this;
     }
 

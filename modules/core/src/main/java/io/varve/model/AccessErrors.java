@@ -29,6 +29,14 @@ public final class AccessErrors {
         ErrorCode.FORBIDDEN, "The caller has lost a permission during this call." + NO_GRANT);
   }
 
+  /** The caller is known, and has no right at all. */
+  public static StoreException noGrant() {
+    return StoreErrors.of(
+        ErrorCode.FORBIDDEN,
+        "No grant names you or one of your groups. Show the output of varve whoami to the operator"
+            + " of this service.");
+  }
+
   /** The client has no grant for an action on keys; {@code verb} names the action. */
   public static StoreException forbidden(String verb, KeyRange range) {
     return forbidden(verb, "You may not " + verb + " " + describe(range) + ".");

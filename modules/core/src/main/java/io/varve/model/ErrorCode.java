@@ -99,6 +99,9 @@ public enum ErrorCode {
   /** A part of the backup is missing or was changed. */
   BACKUP_DAMAGED("Backup is damaged", false),
 
+  /** The key that a backup needs is not configured, or cannot be read. */
+  BACKUP_KEY_MISSING("Key of the backup is missing", false),
+
   /** The requested revision or time is older than the history that the store still has. */
   REVISION_PRUNED("Revision is pruned", false),
 

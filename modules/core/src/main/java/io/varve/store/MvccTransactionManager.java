@@ -169,7 +169,7 @@ public interface MvccTransactionManager {
    * Passes {@code work} the newest visible revision, and the timeline of {@code range} up to that
    * revision. The timeline examines at most {@code maxVersions} versions.
    */
-  <T> T timeline(KeyRange range, long maxVersions, BiFunction<Revision, Timeline, T> work);
+  <T> T timeline(KeyRanges range, long maxVersions, BiFunction<Revision, Timeline, T> work);
 
   /**
    * Passes {@code work} the newest visible revision, and a page of at most {@code limit} commits

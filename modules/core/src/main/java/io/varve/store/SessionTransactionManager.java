@@ -151,7 +151,7 @@ public final class SessionTransactionManager implements MvccTransactionManager {
   }
 
   @Override
-  public <T> T timeline(KeyRange range, long maxVersions, BiFunction<Revision, Timeline, T> work) {
+  public <T> T timeline(KeyRanges range, long maxVersions, BiFunction<Revision, Timeline, T> work) {
     try (Snapshot snapshot = store().snapshot()) {
       return work.apply(snapshot.revision(), snapshot.timeline(range, maxVersions));
     }

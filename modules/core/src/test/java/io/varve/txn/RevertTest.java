@@ -9,6 +9,7 @@ import io.varve.model.Entry;
 import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.MirroredRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
@@ -267,7 +268,7 @@ final class RevertTest {
     Revision last = new Revision(fill(2 * KEYS));
 
     try (Snapshot snapshot = fixture.store.snapshot()) {
-      Timeline timeline = snapshot.timeline(CONFIG, 1);
+      Timeline timeline = snapshot.timeline(KeyRanges.of(CONFIG), 1);
       assertThat(timeline.begin(Revision.ZERO, last)).isTrue();
 
       assertThat(timeline.step()).isFalse();
@@ -317,7 +318,7 @@ final class RevertTest {
 
   private int commits(KeyRange range, long from, long to) {
     try (Snapshot snapshot = fixture.store.snapshot()) {
-      Timeline timeline = snapshot.timeline(range, Long.MAX_VALUE);
+      Timeline timeline = snapshot.timeline(KeyRanges.of(range), Long.MAX_VALUE);
       boolean hasMore = timeline.begin(new Revision(from), new Revision(to));
       while (hasMore) {
         hasMore = timeline.step();

@@ -2,6 +2,7 @@ package io.varve.spring;
 
 import io.varve.client.VarveClient;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
@@ -17,6 +18,8 @@ import org.springframework.boot.ssl.SslBundle;
  * @param url the URL of the server; for a cluster, the comma-separated URLs of one or more nodes
  * @param token the bearer token that is sent with every request; omit the token if the server
  *     requires no authentication
+ * @param tokenFile file with the bearer token, which is read for each request, so that a renewed
+ *     token is taken up
  * @param sslBundle the name of the SSL bundle that has the trusted certificates and, optionally, a
  *     client certificate
  * @param connectTimeout the time limit for establishing a connection
@@ -26,6 +29,7 @@ import org.springframework.boot.ssl.SslBundle;
 public record VarveClientProperties(
     @DefaultValue List<URI> url,
     @Nullable String token,
+    @Nullable String tokenFile,
     @Nullable String sslBundle,
     @DefaultValue("5s") Duration connectTimeout,
     @DefaultValue("30s") Duration requestTimeout) {
@@ -46,6 +50,10 @@ public record VarveClientProperties(
   /** Returns a builder with these timeouts, for the given connection. */
   VarveClient.Builder builder(VarveConnectionDetails connection) {
     SupportedVersions.require(SpringBootVersion.getVersion(), VarveClient.class.getClassLoader());
+    if (token != null && tokenFile != null) {
+      throw new VarveStartupException(
+          "Both varve.client.token and token-file are set. Remove one of them.", null);
+    }
     List<URI> urls = connection.getUrls();
     if (urls.isEmpty()) {
       throw new VarveStartupException(
@@ -59,6 +67,8 @@ public record VarveClientProperties(
     String bearerToken = connection.getToken();
     if (bearerToken != null) {
       client.token(bearerToken);
+    } else if (tokenFile != null) {
+      client.tokenFile(Path.of(tokenFile));
     }
     SslBundle bundle = connection.getSslBundle();
     if (bundle != null) {

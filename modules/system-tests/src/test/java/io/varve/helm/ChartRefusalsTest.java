@@ -39,7 +39,7 @@ final class ChartRefusalsTest {
           security.tokens.My_App.roles[0]         | reader               | My_App
           security.jwt.issuerUri                  | login.example.com    | /security/jwt/issuerUri
           security.jwt.algorithms[0]              | HS256                | /security/jwt/algorithms/0
-          security.jwt.clockSkew                  | little               | /security/jwt/clockSkew
+          security.jwt.rolesClaim                 | roles                | rolesClaim
           security.jwt.issuer-uri                 | https://login        | issuer-uri
           durability.profile                      | wal                  | /durability/profile
           durability.sync                         | always               | /durability/sync

@@ -299,16 +299,11 @@ final class ChartSettingsTest {
                 Map.entry("issuer-uri", "https://login.example.com:8443/realms/store"),
                 Map.entry("audiences", List.of("varve")),
                 Map.entry("algorithms", List.of("ES256")),
-                Map.entry("principal-claim", "client_id"),
-                Map.entry("roles-claim", "realm_access.roles"),
-                Map.entry("roles-prefix", "varve-"),
-                Map.entry("prefixes-claim", "store_prefixes"),
-                Map.entry("write-prefixes-claim", "store_write_prefixes"),
-                Map.entry("prefixes-required", false),
-                Map.entry("clock-skew", "10s")));
+                Map.entry("groups-claim", "realm_access.roles"),
+                Map.entry("client-id", "varve-console")));
     Map<String, String> keys =
         Map.of(
-            "security.mode", "jwt",
+            "security.mode", "token",
             "security.jwt.audiences[0]", "varve");
     Map<String, String> issuer = new HashMap<>(keys);
     issuer.put("security.jwt.issuerUri", "https://login.example.com");
@@ -320,18 +315,9 @@ final class ChartSettingsTest {
                 "jwk-set-uri",
                 "https://login.example.com/keys",
                 "audiences",
-                List.of("varve"),
-                "prefixes-required",
-                true));
+                List.of("varve")));
     assertThat(jwt(keys, "security.jwt.publicKeyLocation", "/etc/key.pem"))
-        .isEqualTo(
-            Map.of(
-                "public-key-location",
-                "/etc/key.pem",
-                "audiences",
-                List.of("varve"),
-                "prefixes-required",
-                true));
+        .isEqualTo(Map.of("public-key-location", "/etc/key.pem", "audiences", List.of("varve")));
   }
 
   @Test
@@ -345,7 +331,7 @@ final class ChartSettingsTest {
 
     assertThat(settings(Chart.render("ci/jwt-values.yaml", values)))
         .containsEntry("varve.security.issuers.staff.issuer-uri", "https://staff.example.com")
-        .containsEntry("varve.security.issuers.staff.prefixes-required", "true");
+        .containsEntry("varve.security.grants.pay.groups[0]", "payments");
   }
 
   @Test

@@ -72,7 +72,8 @@ final class Browser implements AutoCloseable {
         "--no-first-run",
         "--disable-background-networking",
         "--disable-component-update",
-        "--disable-sync");
+        "--disable-sync",
+        "--host-resolver-rules=MAP fonts.* ~NOTFOUND");
     if (System.getProperty("user.name").equals("root")) {
       options.addArguments("--no-sandbox"); // Chromium refuses to start as root with one
     }
@@ -114,6 +115,16 @@ final class Browser implements AutoCloseable {
               open("http://127.0.0.1:" + port + "/console/" + place);
               return readLog().stream().noneMatch(message -> message.contains(NETWORK_CHANGED));
             });
+  }
+
+  /** Goes on in the window that was opened last, once there are {@code count} windows. */
+  void awaitWindows(int count) {
+    await().atMost(ServerProcess.PATIENCE).until(() -> driver.getWindowHandles().size() == count);
+    driver.switchTo().window(List.copyOf(driver.getWindowHandles()).getLast());
+  }
+
+  void forgetCookies() {
+    driver.executeCdpCommand("Network.clearBrowserCookies", Map.of());
   }
 
   void reload() {
@@ -337,6 +348,31 @@ final class Browser implements AutoCloseable {
       Files.write(
           Path.of("docs", "use", "console", name + ".png"),
           driver.getScreenshotAs(OutputType.BYTES));
+    }
+  }
+
+  /**
+   * Checks the page in both themes, and saves its pictures for a desktop and a phone in {@code
+   * target/console-pages}.
+   */
+  void review(String name) throws IOException {
+    Path directory = Files.createDirectories(Path.of("target", "console-pages"));
+    for (String scheme : List.of("dark", "light")) {
+      prefer(scheme);
+      await()
+          .until(
+              () ->
+                  measure(
+                          "document.getAnimations().filter(each => each instanceof"
+                              + " CSSTransition).length")
+                      == 0);
+      assertAccessible(name + ", " + scheme);
+      for (int width : List.of(360, WIDTH)) {
+        resize(width);
+        Files.write(
+            directory.resolve("%s-%s-%s.png".formatted(name, scheme, width)),
+            driver.getScreenshotAs(OutputType.BYTES));
+      }
     }
   }
 

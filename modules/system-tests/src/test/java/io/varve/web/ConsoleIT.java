@@ -88,6 +88,7 @@ final class ConsoleIT {
     browser.click("Edit");
     browser.type("{\"name\":\"Ada Lovelace\"}");
     browser.click("Save");
+    browser.answer("Save changes");
     browser.awaitText("Saved.");
     awaitValue("users/ada", "{\"name\":\"Ada Lovelace\"}");
 
@@ -129,6 +130,7 @@ final class ConsoleIT {
     browser.click("Edit");
     browser.type("one\ntwo\nthree\n");
     browser.click("Save");
+    browser.answer("Save changes");
     browser.awaitText("Saved.");
     awaitValue("lines", "one\r\ntwo\r\nthree\r\n");
   }
@@ -142,6 +144,7 @@ final class ConsoleIT {
     browser.awaitText("This key has changed since you began.");
     browser.type("Bobby");
     browser.click("Save");
+    browser.answer("Save changes");
     browser.awaitText("Another client changed this key");
     browser.awaitText("Robert");
     browser.awaitText("Bobby");
@@ -474,6 +477,7 @@ final class ConsoleIT {
     assertThat(browser.find(".choice [aria-pressed=true]").getText()).isEqualTo("Text");
     browser.click("Edit");
     browser.click("Save");
+    browser.answer("Save changes");
     browser.find(".notice.good");
     assertThat(api.get("/v1/kv/large").body()).isEqualTo(value);
   }
@@ -526,6 +530,7 @@ final class ConsoleIT {
     assertThat(browser.find(".cm-number").getText()).isEqualTo("9007199254740993");
     browser.click("Format");
     browser.click("Save");
+    browser.answer("Save changes");
     browser.awaitText("Saved.");
     awaitValue("users/ada", "{\n  \"id\": 9007199254740993\n}");
     assertThat(browser.complaints()).as("violations of the content policy").isEmpty();
@@ -600,6 +605,7 @@ final class ConsoleIT {
     browser.type("mine");
     api.put("/v1/kv/note", "permanent");
     browser.click("Save");
+    browser.answer("Save changes");
     browser.awaitText("Another client changed this key");
     browser.run("const now = Date.now; Date.now = () => now() + 7_200_000");
 
@@ -610,6 +616,7 @@ final class ConsoleIT {
     browser.click("Keep editing");
     browser.click("Never");
     browser.click("Save");
+    browser.answer("Save changes");
     browser.click("Save yours");
     awaitValue("note", "mine");
     assertThat(expiryOfNote()).isEmpty();
@@ -652,6 +659,7 @@ final class ConsoleIT {
   private void saveAndAwait(String value) {
     browser.type(value);
     browser.click("Save");
+    browser.answer("Save changes");
     browser.awaitText("Saved.");
     awaitValue("note", value);
   }

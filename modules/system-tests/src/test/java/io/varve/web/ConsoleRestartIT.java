@@ -78,6 +78,7 @@ final class ConsoleRestartIT {
       browser.click("Edit");
       browser.type("after");
       browser.click("Save");
+      browser.answer("Save changes");
 
       browser.awaitText("Saved.");
       assertThat(server.api().get("/v1/kv/flag").body()).isEqualTo("after");

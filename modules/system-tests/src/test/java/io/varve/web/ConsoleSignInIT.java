@@ -98,6 +98,7 @@ final class ConsoleSignInIT {
     signIn(TokenFixture.NEXT_TOKEN);
     browser.awaitText("a draft");
     browser.click("Save");
+    browser.answer("Save changes");
     browser.awaitText("Saved.");
   }
 
@@ -106,6 +107,7 @@ final class ConsoleSignInIT {
     signIn("clerk-token");
     browser.awaitText("Healthy");
     browser.awaitText("Size, rates and retention need the role metrics");
+    browser.awaitText("Put orders/1");
     assertThat(browser.text()).contains("Your rights", "orders/").doesNotContain("Operate");
 
     browser.click("Keys");
@@ -116,8 +118,7 @@ final class ConsoleSignInIT {
         .contains("value of orders/1")
         .doesNotContain("salaries/", "Chain", "Edit", "New key");
     browser.click("Time travel");
-    browser.awaitText("Enter a prefix under which you may read every key.");
-    browser.write("Prefix", "orders/\n");
+
     browser.awaitText("Put orders/1");
     assertThat(browser.text()).contains("token:app").doesNotContain("salaries/");
   }

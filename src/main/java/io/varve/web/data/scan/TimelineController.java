@@ -8,6 +8,7 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.ErrorCode;
 import io.varve.model.HistoryErrors;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.read.Timeline;
@@ -75,8 +76,8 @@ final class TimelineController {
       summary = "Count the commits of a range over time",
       description =
           "Divides the time after `from` and up to `to` into equal buckets, and counts the commits"
-              + " that wrote a key of the range. A commit whose versions are all pruned is not"
-              + " counted.")
+              + " that wrote a key of the range that the caller may read. A commit whose versions"
+              + " are all pruned is not counted.")
   @ApiParams.Range
   @Parameter(
       name = "from",
@@ -110,7 +111,8 @@ final class TimelineController {
     ReadPoint to = query.state("to");
     query.requireTimesInOrder("from", "to");
     int buckets = query.count("buckets", DEFAULT_BUCKETS, MAX_BUCKETS);
-    request.caller().require(Action.READ, range);
+    request.caller().requireSome(Action.READ, range);
+    KeyRanges readable = KeyRanges.of(request.caller().principal().of(Action.READ).within(range));
     BiFunction<Revision, Timeline, TimelineResponse> read =
         (newest, timeline) -> {
           headers.set(response, newest);
@@ -119,7 +121,7 @@ final class TimelineController {
           Moment start = from == null ? oldest(timeline, end) : resolve(from, timeline, now);
           return count(timeline, start, end, buckets, request.budget());
         };
-    return bulkheads.scan(() -> transactions.timeline(range, MAX_VERSIONS, read));
+    return bulkheads.scan(() -> transactions.timeline(readable, MAX_VERSIONS, read));
   }
 
   /** A bound of the period: a time, and the last revision at or before that time. */

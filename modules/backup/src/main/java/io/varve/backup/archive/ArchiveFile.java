@@ -1,5 +1,6 @@
 package io.varve.backup.archive;
 
+import io.varve.backup.encryption.BackupEncryption;
 import io.varve.checkpoint.CheckpointCopy;
 import io.varve.checkpoint.CheckpointManifest;
 import io.varve.checkpoint.CheckpointReader;
@@ -23,9 +24,11 @@ public final class ArchiveFile implements RestoreSource {
 
   private final Path file;
   private final CheckpointReader reader;
+  private final BackupEncryption encryption;
 
   /** Creates a source that reads {@code file} only when it is restored. */
-  public ArchiveFile(Path file, CheckpointReader reader) {
+  public ArchiveFile(Path file, CheckpointReader reader, BackupEncryption encryption) {
+    this.encryption = encryption;
     this.file = file;
     this.reader = reader;
   }
@@ -39,8 +42,11 @@ public final class ArchiveFile implements RestoreSource {
    * Compares every byte of an archive with its checksums, and writes nothing. Throws {@code
    * BACKUP_DAMAGED}.
    */
-  public static CheckpointManifest verify(InputStream archive) throws IOException {
-    return new ArchiveReader(archive).read((_, _) -> OutputStream.nullOutputStream()).manifest();
+  public static CheckpointManifest verify(InputStream archive, BackupEncryption encryption)
+      throws IOException {
+    return ArchiveReader.of(archive, encryption)
+        .read((_, _) -> OutputStream.nullOutputStream())
+        .manifest();
   }
 
   /** Returns the path as it was given, so that it does not depend on the working directory. */
@@ -58,7 +64,7 @@ public final class ArchiveFile implements RestoreSource {
               .formatted(file.toAbsolutePath().normalize(), file));
     }
     try (InputStream archive = Files.newInputStream(file)) {
-      return new ArchiveStream(archive, Files.size(file), 0, reader).copyTo(database);
+      return new ArchiveStream(archive, Files.size(file), 0, reader, encryption).copyTo(database);
     } catch (IOException e) {
       throw unreadable(e);
     } catch (UncheckedIOException e) {

@@ -1,5 +1,6 @@
 package io.varve.backup.archive;
 
+import io.varve.backup.encryption.BackupEncryption;
 import io.varve.checkpoint.CheckpointCopy;
 import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
@@ -52,6 +53,12 @@ final class ArchiveReader {
 
   ArchiveReader(InputStream archive) {
     this.archive = archive;
+  }
+
+  /** Returns a reader of an archive that may be encrypted. */
+  static ArchiveReader of(InputStream stored, BackupEncryption encryption) throws IOException {
+    return new ArchiveReader(
+        encryption.decrypt(stored, "The archive", name -> name.contains(ArchiveWriter.DIRECTORY)));
   }
 
   /**

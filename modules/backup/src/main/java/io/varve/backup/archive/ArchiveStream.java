@@ -1,5 +1,6 @@
 package io.varve.backup.archive;
 
+import io.varve.backup.encryption.BackupEncryption;
 import io.varve.checkpoint.CheckpointCopy;
 import io.varve.checkpoint.CheckpointManifest;
 import io.varve.checkpoint.CheckpointReader;
@@ -24,6 +25,7 @@ public final class ArchiveStream implements RestoreSource {
   private final long bytes;
   private final long keepFreeBytes;
   private final CheckpointReader reader;
+  private final BackupEncryption encryption;
 
   /**
    * Creates a source that reads {@code archive}, and does not close it.
@@ -32,7 +34,12 @@ public final class ArchiveStream implements RestoreSource {
    * @param keepFreeBytes the disk space that the copy must leave free
    */
   public ArchiveStream(
-      InputStream archive, long bytes, long keepFreeBytes, CheckpointReader reader) {
+      InputStream archive,
+      long bytes,
+      long keepFreeBytes,
+      CheckpointReader reader,
+      BackupEncryption encryption) {
+    this.encryption = encryption;
     this.archive = archive;
     this.bytes = bytes;
     this.keepFreeBytes = keepFreeBytes;
@@ -55,7 +62,7 @@ public final class ArchiveStream implements RestoreSource {
     CheckpointCopy copy;
     try {
       copy =
-          new ArchiveReader(archive)
+          ArchiveReader.of(archive, encryption)
               .read(
                   (name, fileBytes) -> {
                     requireSpace(database, fileBytes); // the store may be writing too

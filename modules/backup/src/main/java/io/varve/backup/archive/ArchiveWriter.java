@@ -1,5 +1,6 @@
 package io.varve.backup.archive;
 
+import io.varve.backup.encryption.BackupEncryption;
 import io.varve.checkpoint.TemporaryCheckpoint;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreException;
@@ -13,16 +14,25 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import org.apache.commons.io.output.CloseShieldOutputStream;
 
 /** Writes a checkpoint as a tar file, with a buffer of a fixed size. For one thread. */
 public final class ArchiveWriter {
   private static final int BUFFER_BYTES = 64 << 10;
 
+  /** Follows the store id in the name to which an encrypted archive is bound. */
+  static final String DIRECTORY = "/archives/";
+
+  private final BackupEncryption encryption;
+  private final String name;
   private final Map<TarHeader, Path> entries = new LinkedHashMap<>();
   private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
 
   /** Prepares the archive of a checkpoint, which must stay open. Throws {@code STORAGE_IO}. */
-  public ArchiveWriter(TemporaryCheckpoint checkpoint) {
+  public ArchiveWriter(TemporaryCheckpoint checkpoint, BackupEncryption encryption) {
+    var _ = encryption.primaryKey(); // fails while the caller can still report the failure
+    this.encryption = encryption;
+    this.name = checkpoint.manifest().storeId() + DIRECTORY + checkpoint.manifest().id();
     long createdAt = checkpoint.manifest().createdAt().getEpochSecond();
     checkpoint
         .files()
@@ -31,10 +41,12 @@ public final class ArchiveWriter {
 
   /** Returns the exact size of the archive. */
   public long bytes() {
-    return entries.keySet().stream()
-            .mapToLong(header -> TarHeader.BLOCK_BYTES + header.bytes() + header.paddingBytes())
-            .sum()
-        + TarHeader.TRAILER_BYTES;
+    return encryption.storedBytes(
+        name,
+        entries.keySet().stream()
+                .mapToLong(header -> TarHeader.BLOCK_BYTES + header.bytes() + header.paddingBytes())
+                .sum()
+            + TarHeader.TRAILER_BYTES);
   }
 
   /**
@@ -44,6 +56,12 @@ public final class ArchiveWriter {
    * @throws IOException if {@code out} fails
    */
   public void writeTo(OutputStream out, LongConsumer written) throws IOException {
+    OutputStream content = encryption.encrypt(name, CloseShieldOutputStream.wrap(out));
+    writeTar(content, written);
+    content.close(); // not after a failure, because this marks the content as complete
+  }
+
+  private void writeTar(OutputStream out, LongConsumer written) throws IOException {
     for (Map.Entry<TarHeader, Path> entry : entries.entrySet()) {
       TarHeader header = entry.getKey();
       out.write(header.format());

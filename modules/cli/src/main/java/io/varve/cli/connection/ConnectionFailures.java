@@ -34,11 +34,15 @@ public final class ConnectionFailures {
     } else if (failure.code().equals(Problem.UNEXPECTED_RESPONSE)) {
       boolean mayNeedTls = failure.status() == 400 && !connection.usesTls();
       return message + " The server is " + url + (mayNeedTls ? "; it may need https://." : ".");
+    } else if (failure instanceof UnauthenticatedException && connection.isSignedIn()) {
+      return "The server does not accept your sign-in. Run varve login; the audit log has the"
+                 + " reason.";
     } else if (failure instanceof UnauthenticatedException) {
       return connection.token() == null
           ? "The server at "
               + url
               + " requires a token. Set VARVE_TOKEN, or name a file with --token-file."
+              + " People sign in with varve login."
           : message + " Check the token in VARVE_TOKEN or in the token file.";
     } else if (failure.status() != 0) {
       return message;

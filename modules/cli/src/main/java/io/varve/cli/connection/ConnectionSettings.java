@@ -1,6 +1,5 @@
 package io.varve.cli.connection;
 
-import static java.util.Objects.requireNonNull;
 
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
@@ -14,8 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -26,11 +23,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param urls the address, or those of several nodes of a cluster; never empty
  * @param token the bearer token to send, or null
- * @param tokenFile the file that the token came from, or null
+ * @param tokenFile the file that the token came from, if it can be read again; otherwise null
  * @param tls the files for a URL with https
+ * @param logins the directory with the tokens of {@code varve login}
  */
 public record ConnectionSettings(
-    List<URI> urls, @Nullable String token, @Nullable Path tokenFile, TlsFiles tls) {
+    List<URI> urls, @Nullable String token, @Nullable Path tokenFile, TlsFiles tls, Path logins) {
   private static final String DEFAULT_URL = "http://localhost:8080";
   private static final String DEFAULT_PROFILE = "default";
   private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
@@ -70,10 +68,11 @@ public record ConnectionSettings(
         new ConnectionSettings(
             parse(address == null ? saved.getOrDefault("url", DEFAULT_URL) : address),
             file == null ? token : read(file),
-            file,
+            file != null && Files.isRegularFile(file) ? file : null,
             tlsOptions
                 .or(tlsFiles(variables, "VARVE_CACERT", "VARVE_CERT", "VARVE_KEY"))
-                .or(tlsFiles(saved, "cacert", "cert", "key")));
+                .or(tlsFiles(saved, "cacert", "cert", "key")),
+            settingsFile(environment).resolveSibling("logins"));
     if (!tlsOptions.isEmpty() && !settings.usesTls()) {
       throw new CommandException(
           ExitCode.USAGE, "--cacert, --cert and --key need a URL that begins with https://.");
@@ -93,30 +92,33 @@ public record ConnectionSettings(
     if (context != null) {
       builder.sslContext(context);
     }
-    return (token == null ? builder : builder.token(renewed(token)))
-        .discoverNodes(discoversNodes)
-        .build();
+    if (tokenFile != null) {
+      builder.tokenFile(tokenFile);
+    } else if (token != null) {
+      builder.token(token);
+    } else if (isSignedIn()) {
+      builder.token(login()::token);
+    }
+    return builder.discoverNodes(discoversNodes).build();
   }
 
-  /**
-   * Returns the token that the file has at each call, or its last token while it is being replaced.
-   */
-  private Supplier<String> renewed(String first) {
-    var last = new AtomicReference<>(first);
-    return () -> {
-      try { // A pipe can be read only once.
-        String now =
-            tokenFile != null && Files.isRegularFile(tokenFile)
-                ? Files.readString(tokenFile).strip()
-                : "";
-        if (TOKEN.matcher(now).matches()) {
-          last.set(now);
-        }
-      } catch (IOException _) {
-        // The next call reads the file again.
-      }
-      return requireNonNull(last.get());
-    };
+  /** Returns the sign-in to this server, which may not have happened yet. */
+  public Login login() {
+    return new Login(urls, this::sslContext, logins);
+  }
+
+  /** Whether a token or a certificate is given, either of which takes precedence over a sign-in. */
+  public boolean hasCredentials() {
+    return token != null || (usesTls() && tls.certificate() != null);
+  }
+
+  boolean isSignedIn() {
+    return !hasCredentials() && login().exists();
+  }
+
+  /** Returns the token to send now, or null. */
+  public @Nullable String currentToken() {
+    return isSignedIn() ? login().token() : tokenFile == null ? token : read(tokenFile);
   }
 
   /** Returns the context of the TLS files, or null if the JDK's default applies. */

@@ -240,8 +240,9 @@ public final class EtcdGateway implements EtcdSource, AutoCloseable {
           CommandOutput.object()
               .put("name", parts[0])
               .put("password", parts.length > 1 ? parts[1] : "");
-      etcd.authorize(null); // etcd refuses even a login that has an expired token
-      etcd.authorize(etcd.post("/v3/auth/authenticate", login).path("token").asString(""));
+      etcd.authorize(() -> null); // etcd refuses even a login that has an expired token
+      String token = etcd.post("/v3/auth/authenticate", login).path("token").asString("");
+      etcd.authorize(() -> token);
       isLoggedIn = true;
     }
   }

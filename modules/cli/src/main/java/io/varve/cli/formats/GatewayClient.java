@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ final class GatewayClient implements AutoCloseable {
   private final String base;
   private final Duration timeout;
   private final HttpClient http;
-  private @Nullable String authorization;
+  private Supplier<@Nullable String> authorization = () -> null;
 
   /** Creates a gateway whose requests may each take {@code timeout}. */
   GatewayClient(URI url, @Nullable SSLContext tls, Duration timeout) {
@@ -49,7 +50,7 @@ final class GatewayClient implements AutoCloseable {
   }
 
   /** Sets the header {@code Authorization} of all further requests; null sends none. */
-  void authorize(@Nullable String header) {
+  void authorize(Supplier<@Nullable String> header) {
     authorization = header;
   }
 
@@ -97,8 +98,8 @@ final class GatewayClient implements AutoCloseable {
         HttpRequest.newBuilder(URI.create(base + path))
             .header("Content-Type", "application/json")
             .POST(BodyPublishers.ofString(body.toString()));
-    if (authorization != null) {
-      request.header("Authorization", authorization);
+    if (authorization.get() instanceof String header) {
+      request.header("Authorization", header);
     }
     String noResponse = "POST " + path + " got no response from " + base;
     try {

@@ -29,9 +29,8 @@ final class GatewayNodes implements AutoCloseable {
   GatewayNodes(ConnectionSettings connection) {
     for (var url : connection.urls()) {
       var node = new GatewayClient(url, connection.sslContext(), GatewayClient.TIMEOUT);
-      if (connection.token() != null) {
-        node.authorize("Bearer " + connection.token());
-      }
+      node.authorize(
+          () -> connection.currentToken() instanceof String token ? "Bearer " + token : null);
       nodes.add(node);
     }
   }

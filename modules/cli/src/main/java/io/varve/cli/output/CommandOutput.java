@@ -129,7 +129,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
    * Creates the output for a version. On a terminal, a JSON or multi-line value is shown as its
    * changes since {@code previous}.
    */
-  public static CommandOutput version(VarveVersion version, @Nullable VarveValue previous) {
+  static CommandOutput version(VarveVersion version, @Nullable VarveValue previous) {
     ObjectNode json = object().put(REVISION, version.revision());
     withValue(json, version.written())
         .put(DELETED, version.deleted())
@@ -153,7 +153,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     return List.of("REVISION", "TIME", subject, "AUTHOR", "MESSAGE");
   }
 
-  private static String row(VarveVersion version, String subject) {
+  static String row(VarveVersion version, String subject) {
     return row(version.revision(), version.time(), subject, version.author(), version.message());
   }
 
@@ -220,7 +220,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
    * Creates the output for a key that differs between two states. If both values have the same
    * bytes, the text also shows their content types and expiry times.
    */
-  public static CommandOutput difference(KeyDifference difference) {
+  static CommandOutput difference(KeyDifference difference) {
     VarveEntry before = difference.before();
     VarveEntry after = difference.after();
     ObjectNode json =
@@ -310,7 +310,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
                     .collect(Collectors.joining()));
   }
 
-  public static CommandOutput reverted(RevertResult result) {
+  public static CommandOutput reverted(RevertResult result, long olderSecrets) {
     ObjectNode json =
         object()
             .put(REVISION, result.revision())
@@ -319,6 +319,9 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
             .put("changed", result.changed())
             .put("removed", result.removed())
             .put("bytes", result.bytes());
+    if (olderSecrets > 0) {
+      json.put("olderSecrets", olderSecrets);
+    }
     if (result.jobsLeftAlone()) {
       json.put("jobsLeftAlone", true);
     }
@@ -347,7 +350,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     return new CommandOutput(json, text.toString());
   }
 
-  public static CommandOutput commit(WatchEvent.Commit commit) {
+  public static CommandOutput commit(WatchEvent.Commit commit, Secrets secrets) {
     ObjectNode json =
         object().put(REVISION, commit.revision()).put("time", commit.time().toString());
     if (commit.label() != null) {
@@ -365,9 +368,14 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     ArrayNode changes = json.putArray("changes");
     for (WatchEvent.Change change : commit.changes()) {
       ObjectNode entry = withValue(keyed(change.key()), change.written());
-      changes.add(change.deleted() ? entry.put(DELETED, true) : entry);
+      boolean isHidden = !change.deleted() && secrets.hides(change.key());
+      changes.add(
+          change.deleted() ? entry.put(DELETED, true) : isHidden ? Secrets.masked(entry) : entry);
       lines.add(
-          start + KeyEscaping.writeLine(change.key().bytes()) + '\t' + shown(change.written()));
+          start
+              + KeyEscaping.writeLine(change.key().bytes())
+              + '\t'
+              + (isHidden ? "(secret changed)" : shown(change.written())));
     }
     for (WatchEvent.Renewal renewal : commit.renewals()) {
       ObjectNode entry = keyed(renewal.key());

@@ -26,4 +26,25 @@ public final class DurableRename {
       }
     }
   }
+
+  /**
+   * Writes a text as a whole. A new file is private, and an existing file keeps its owner and
+   * permissions.
+   */
+  public static void write(Path target, String text) throws IOException {
+    Path draft =
+        Files.createTempFile(
+            Objects.requireNonNull(target.toAbsolutePath().getParent()),
+            target.getFileName() + ".",
+            ".partial");
+    try {
+      if (Files.exists(target)) {
+        Files.copy(
+            target, draft, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
+      }
+      replace(Files.writeString(draft, text), target);
+    } finally {
+      Files.deleteIfExists(draft);
+    }
+  }
 }

@@ -78,7 +78,7 @@ public final class QueueViews {
   }
 
   /** Formats a job. The error is the last column in a pipe, and a second line on a terminal. */
-  public static CommandOutput job(JobInfo job) {
+  public static CommandOutput job(JobInfo job, boolean isSecret) {
     String state = job.state().name().toLowerCase(Locale.ROOT);
     ObjectNode json =
         CommandOutput.object()
@@ -95,6 +95,9 @@ public final class QueueViews {
     // The message of an exception may have several lines, which a column would show as Base64.
     String error =
         CommandOutput.column(job.error() == null ? null : job.error().replaceAll("\\p{Cc}+", " "));
+    if (isSecret) {
+      return new CommandOutput(Secrets.masked(json), start + "(secret)\t" + error);
+    }
     return new CommandOutput(
         CommandOutput.withValue(json, job.value()),
         start + CommandOutput.shown(job.value()) + '\t' + error,

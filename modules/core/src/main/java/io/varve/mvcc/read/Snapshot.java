@@ -271,7 +271,7 @@ public final class Snapshot implements AutoCloseable {
    * Returns an empty timeline of {@code range}, for use while this snapshot is open. The timeline
    * stops after the step that reaches {@code maxVersions}.
    */
-  public Timeline timeline(KeyRange range, long maxVersions) {
+  public Timeline timeline(KeyRanges range, long maxVersions) {
     return new Timeline(snapshots, range, lease.revision(), maxVersions);
   }
 

@@ -4,13 +4,16 @@ import io.varve.log.LogRecord;
 import io.varve.log.Write;
 import io.varve.memtable.MemTable;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreException;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.StorageIterator;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,14 +32,18 @@ public final class Timeline {
   private static final int STEPS_BEFORE_SEEK = 8;
 
   private final SnapshotManager snapshots;
-  private final KeyRange range;
+  private final KeyRanges keys;
+
+  /** The ranges that are left to read. */
+  private final Deque<KeyRange> unread = new ArrayDeque<>();
+
   private final long snapshot;
   private final long maxRows;
 
   private long after;
   private long flushedUpTo;
 
-  /** The row at which the next step begins, or null if there is none. */
+  /** The row at which the next step begins, or null if the step begins a range. */
   private byte @Nullable [] position;
 
   private long rowsRead;
@@ -44,9 +51,9 @@ public final class Timeline {
   private int size;
   private boolean isPartial;
 
-  Timeline(SnapshotManager snapshots, KeyRange range, long snapshot, long maxRows) {
+  Timeline(SnapshotManager snapshots, KeyRanges keys, long snapshot, long maxRows) {
     this.snapshots = snapshots;
-    this.range = range;
+    this.keys = keys;
     this.snapshot = snapshot;
     this.maxRows = maxRows;
   }
@@ -63,7 +70,13 @@ public final class Timeline {
    * versions may be pruned.
    */
   public Revision oldestRevision() {
-    return new Revision(Math.min(snapshot, snapshots.registry().safePoints().highest(range)));
+    return new Revision(
+        Math.min(
+            snapshot,
+            keys.ranges().stream()
+                .mapToLong(snapshots.registry().safePoints()::highest)
+                .max()
+                .orElse(0)));
   }
 
   /** Returns the last revision at or before {@code time}, whether it can be read or not. */
@@ -97,8 +110,10 @@ public final class Timeline {
             }
           });
     }
-    position = flushedUpTo > after ? VersionedKeyCodec.lowerBound(range) : null;
-    return position != null;
+    if (flushedUpTo > after) {
+      unread.addAll(keys.ranges());
+    }
+    return !unread.isEmpty();
   }
 
   /**
@@ -107,33 +122,37 @@ public final class Timeline {
    */
   private boolean changesRange(LogRecord logged) {
     for (Write write : logged.writes()) {
-      if (range.contains(write.key())) {
+      if (keys.contains(write.key())) {
         return true;
       }
     }
     return logged.deletedRanges().stream()
-        .filter(range::overlaps)
-        .anyMatch(
-            deleted -> snapshots.scan().hasKeys(range.intersection(deleted), logged.previous()));
+        .flatMap(deleted -> keys.within(deleted).stream())
+        .anyMatch(deleted -> snapshots.scan().hasKeys(deleted, logged.previous()));
   }
 
   /** Reads the next flushed versions. Returns whether another step must follow. */
   public boolean step() {
-    if (position != null) {
+    KeyRange range = unread.peek();
+    if (range != null) {
       try (StorageIterator rows = snapshots.scan().tables().iterateAll(range)) {
-        rows.seek(position);
-        position = read(rows);
+        rows.seek(position == null ? VersionedKeyCodec.lowerBound(range) : position);
+        position = read(rows, range);
       } catch (StoreException e) {
         throw snapshots.damage().note(e);
       }
-      rowsRead += STEP_ROWS;
-      isPartial |= position != null && rowsRead >= maxRows;
+      if (position == null) {
+        unread.remove();
+      } else {
+        rowsRead += STEP_ROWS;
+        isPartial |= rowsRead >= maxRows;
+      }
     }
-    return position != null && !isPartial;
+    return !unread.isEmpty() && !isPartial;
   }
 
   /** Returns the first row of the range that is left, or null. */
-  private byte @Nullable [] read(StorageIterator rows) {
+  private byte @Nullable [] read(StorageIterator rows, KeyRange range) {
     byte[] end = VersionedKeyCodec.upperBound(range);
     byte[] previous = {};
     int skipped = 0;

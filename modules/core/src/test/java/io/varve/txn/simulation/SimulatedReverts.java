@@ -249,7 +249,7 @@ final class SimulatedReverts {
 
   private int countCommits(KeyRange range, long from) {
     try (Snapshot snapshot = sim.store.store().snapshot()) {
-      Timeline timeline = snapshot.timeline(range, Long.MAX_VALUE);
+      Timeline timeline = snapshot.timeline(KeyRanges.of(range), Long.MAX_VALUE);
       boolean hasMore = timeline.begin(new Revision(from), snapshot.revision());
       while (hasMore) {
         hasMore = timeline.step();

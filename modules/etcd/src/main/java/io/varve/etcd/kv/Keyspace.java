@@ -123,7 +123,8 @@ public final class Keyspace {
   public PutResponse put(PutRequest request, RequestContext context) {
     prepare(List.of(RequestOp.newBuilder().setRequestPut(request).build()), context.caller());
     var put =
-        writer.write(context.caller().id(), snapshot -> execution(snapshot, context).put(request));
+        writer.write(
+            context.caller().author(), snapshot -> execution(snapshot, context).put(request));
     return put.result().setHeader(context.header(put.revision())).build();
   }
 
@@ -132,7 +133,8 @@ public final class Keyspace {
         List.of(RequestOp.newBuilder().setRequestDeleteRange(request).build()), context.caller());
     var deleted =
         writer.write(
-            context.caller().id(), snapshot -> execution(snapshot, context).deleteRange(request));
+            context.caller().author(),
+            snapshot -> execution(snapshot, context).deleteRange(request));
     return deleted.result().setHeader(context.header(deleted.revision())).build();
   }
 
@@ -152,7 +154,7 @@ public final class Keyspace {
     prepare(List.of(RequestOp.newBuilder().setRequestTxn(request).build()), context.caller());
     Writer.Committed<Executed> txn =
         writer.write(
-            context.caller().id(),
+            context.caller().author(),
             transaction -> {
               TxnExecution execution = execution(transaction, context);
               return new Executed(execution.txn(request), execution.pendingRevision());
@@ -274,7 +276,7 @@ public final class Keyspace {
           transaction.compact(request.getRevision());
           return true;
         };
-    long revision = writer.write(context.caller().id(), compact).revision();
+    long revision = writer.write(context.caller().author(), compact).revision();
     return CompactionResponse.newBuilder().setHeader(context.header(revision)).build();
   }
 
@@ -309,7 +311,8 @@ public final class Keyspace {
           return true;
         };
     var imported =
-        writer.order(context.caller().id(), write, _ -> imports.values().forEach(deadlines::start));
+        writer.order(
+            context.caller().author(), write, _ -> imports.values().forEach(deadlines::start));
     return ImportResponse.newBuilder().setHeader(context.header(imported.get().revision())).build();
   }
 

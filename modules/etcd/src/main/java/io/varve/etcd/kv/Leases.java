@@ -109,7 +109,10 @@ public final class Leases {
           return id;
         };
     long revision =
-        writer.order(context.caller().id(), grant, _ -> deadlines.start(lease)).get().revision();
+        writer
+            .order(context.caller().author(), grant, _ -> deadlines.start(lease))
+            .get()
+            .revision();
     var _ = deadlines.renew(id); // the sync does not count against the TTL
     return LeaseGrantResponse.newBuilder()
         .setHeader(context.header(revision))
@@ -164,7 +167,7 @@ public final class Leases {
         };
     Writer.Committed<Boolean> last;
     do {
-      last = writer.order(caller.id(), revoke, isGone -> forgetIf(isGone, id)).get();
+      last = writer.order(caller.author(), revoke, isGone -> forgetIf(isGone, id)).get();
     } while (!last.result());
     ending.remove(id);
     return LeaseRevokeResponse.newBuilder().setHeader(context.header(last.revision())).build();

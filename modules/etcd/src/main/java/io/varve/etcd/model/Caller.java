@@ -9,8 +9,11 @@ import org.jspecify.annotations.Nullable;
  * Used by one thread at a time.
  */
 public interface Caller {
-  /** Returns the id that is recorded as the author of commits; empty for an anonymous caller. */
+  /** Returns the id that owns leases and shares; empty for an anonymous caller. */
   String id();
+
+  /** Returns the name that is recorded as the author of commits; empty for an anonymous caller. */
+  String author();
 
   boolean mayRead(KeyInterval keys);
 

@@ -1,14 +1,15 @@
 package io.varve.security;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.security.access.AccessChange;
+import io.varve.security.access.AccessEntry;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,12 +17,12 @@ import org.springframework.boot.context.config.ConfigDataException;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Applies tokens that are added, changed or removed in the settings while the service runs. While
- * the settings have a mistake, only the changes that take access away apply, and the error is
- * logged once.
+ * Applies the tokens, grants and secret prefixes that are added, changed or removed in the settings
+ * while the service runs. While the settings have a mistake, only the changes that take access away
+ * apply, and the error is logged once.
  */
-public final class TokenReloader implements SmartLifecycle {
-  private static final Logger log = LoggerFactory.getLogger(TokenReloader.class);
+public final class AccessReloader implements SmartLifecycle {
+  private static final Logger log = LoggerFactory.getLogger(AccessReloader.class);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
   /** Waits between two reloads. */
@@ -31,20 +32,26 @@ public final class TokenReloader implements SmartLifecycle {
     void await() throws InterruptedException;
   }
 
-  /**
-   * The tokens in the files. {@code check} throws if the files have a mistake outside these values.
-   */
-  public record Reading(Map<String, TokenSettings> tokens, Runnable check) {}
+  /** The content of the configuration files. */
+  public sealed interface Reading {
+    /** Files that were parsed. {@code check} throws if they have a mistake outside these values. */
+    record Parsed(AccessList.Settings settings, Runnable check) implements Reading {}
+
+    /**
+     * Files that cannot be parsed. {@code isGone} tells whether a word was taken out of their text.
+     */
+    record Unparsable(RuntimeException failure, Predicate<String> isGone) implements Reading {}
+  }
 
   private final Supplier<Reading> files;
-  private final TokenAuthenticator known;
+  private final AccessList known;
   private final InstantSource clock;
   private final @Nullable Pause pause;
-  private final long maxPrefixBytes;
+  private final Consumer<AccessChange> audit;
   private final AtomicLong failures = new AtomicLong();
 
   /** The settings in force. Used by the reading thread. */
-  private Map<String, TokenSettings> current;
+  private AccessList.Settings current;
 
   /** The error that was last logged; empty if there is none. Written by the reading thread. */
   private volatile String lastError = "";
@@ -58,20 +65,20 @@ public final class TokenReloader implements SmartLifecycle {
    * @param files reads the current tokens from the configuration files
    * @param known receives the new tokens
    * @param rules the rules with which the service has started
-   * @param maxPrefixBytes the longest key prefix
+   * @param audit receives the entries of the start, and each change
    * @param pause waits before each reload; null for no reloads
    */
-  public TokenReloader(
+  public AccessReloader(
       Supplier<Reading> files,
-      TokenAuthenticator known,
+      AccessList known,
       AccessRules rules,
-      long maxPrefixBytes,
+      Consumer<AccessChange> audit,
       @Nullable Pause pause) {
     this.files = files;
     this.known = known;
     this.clock = rules.clock();
-    this.current = rules.security().tokens();
-    this.maxPrefixBytes = maxPrefixBytes;
+    this.current = AccessList.Settings.of(rules.security());
+    this.audit = audit;
     this.pause = pause;
   }
 
@@ -93,6 +100,9 @@ public final class TokenReloader implements SmartLifecycle {
 
   @Override
   public synchronized void start() {
+    known
+        .entries()
+        .forEach(entry -> audit.accept(new AccessChange(AccessChange.Kind.LOADED, entry)));
     if (pause != null && reader == null) {
       reader = Thread.ofVirtual().name("varve-token-reload").start(() -> run(pause));
     }
@@ -131,6 +141,7 @@ public final class TokenReloader implements SmartLifecycle {
   }
 
   private void read() {
+    List<AccessEntry> before = known.entries();
     try {
       reload(files.get());
       if (!lastError.isEmpty()) {
@@ -142,48 +153,41 @@ public final class TokenReloader implements SmartLifecycle {
         fail(describe(e));
       }
     }
+    AccessChange.between(before, known.entries()).forEach(audit);
   }
 
   private void reload(Reading found) {
+    switch (found) {
+      case Reading.Parsed(AccessList.Settings settings, Runnable check) -> reload(settings, check);
+      case Reading.Unparsable(RuntimeException failure, Predicate<String> isGone) -> {
+        known.remove(isGone);
+        throw failure;
+      }
+    }
+  }
+
+  private void reload(AccessList.Settings found, Runnable check) {
     try {
-      found.check.run();
-      if (isFailing() || !found.tokens.equals(current)) {
-        apply(found.tokens);
+      check.run();
+      if (isFailing() || !found.equals(current)) {
+        apply(found);
       }
     } catch (RuntimeException e) {
-      if (!found.tokens.isEmpty()) { // else the file is probably missing or half written
-        known.replace(
-            known.tokens().stream().flatMap(token -> restrict(token, found.tokens)).toList());
+      if (found.hasCallers()) { // else the file is probably missing or half written
+        known.restrictTo(found);
       }
       throw e;
     }
   }
 
-  /**
-   * Returns what remains of a token. A mistake must neither keep a caller in, nor let a caller in.
-   */
-  private Stream<HashedToken> restrict(HashedToken token, Map<String, TokenSettings> found) {
-    String name = token.owner().name();
-    TokenSettings written = found.get(name);
-    try {
-      return written == null
-          ? Stream.empty()
-          : written.toHashedTokens(name, maxPrefixBytes).stream()
-              .filter(now -> Arrays.equals(now.sha256(), token.sha256()))
-              .map(token::limitedTo);
-    } catch (SecuritySettingsException _) {
-      return written != null && written.omits(token.sha256()) ? Stream.empty() : Stream.of(token);
-    }
-  }
-
-  private void apply(Map<String, TokenSettings> found) {
-    TokenTable table = TokenTable.of(found, maxPrefixBytes);
-    if (table.isEmpty()) {
+  private void apply(AccessList.Settings found) {
+    if (!found.hasCallers()) {
       throw new SecuritySettingsException(
-          "The settings have no token.", "Keep at least one, or all requests would be refused.");
+          "The settings have no token.",
+          "Keep at least one token or grant, or all requests would be refused.");
     }
-    known.replace(table.all());
-    current = Map.copyOf(found);
+    TokenTable table = known.replace(found);
+    current = found;
     log.info("Access: reloaded the tokens; they are now {}.", table.describe());
     List<String> expired = table.expired(clock.instant());
     if (!expired.isEmpty()) {

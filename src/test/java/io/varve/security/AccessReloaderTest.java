@@ -26,7 +26,7 @@ import org.springframework.security.oauth2.server.resource.authentication.Bearer
 
 /** What a reading of the settings does to the tokens, each at the moment that the test says. */
 @ExtendWith(OutputCaptureExtension.class)
-final class TokenReloaderTest {
+final class AccessReloaderTest {
   /** Of "password". */
   private static final String PASSWORD_HASH =
       "5e884898da28047151d0e56f8dc6292773603d0d6aabbdd62a11ef721d1542d8";
@@ -41,7 +41,7 @@ final class TokenReloaderTest {
   private final Semaphore over = new Semaphore(0);
   private volatile Supplier<Map<String, TokenSettings>> files = Map::of;
   private TokenAuthenticator known = new TokenAuthenticator(List.of(), clock);
-  private @Nullable TokenReloader reload;
+  private @Nullable AccessReloader reload;
 
   private static TokenSettings token(String hash, String role) {
     return new TokenSettings(List.of(hash), List.of(role), null, null, null, null);
@@ -53,25 +53,27 @@ final class TokenReloaderTest {
     files = () -> first;
     TokenTable table = TokenTable.of(first, 100);
     known = new TokenAuthenticator(table.all(), clock);
+    var security =
+        new SecurityProperties(
+            SecurityProperties.Mode.TOKEN,
+            false,
+            Duration.ofSeconds(10),
+            List.of(),
+            List.of(),
+            first,
+            Map.of(),
+            List.of(),
+            null,
+            Map.of(),
+            Map.of());
     reload =
-        new TokenReloader(
-            () -> new TokenReloader.Reading(files.get(), () -> {}),
-            known,
-            new AccessRules(
-                new SecurityProperties(
-                    SecurityProperties.Mode.TOKEN,
-                    false,
-                    Duration.ofSeconds(10),
-                    List.of(),
-                    List.of(),
-                    first,
-                    null,
-                    Map.of(),
-                    Map.of()),
-                table,
-                List.of(),
-                clock),
-            100,
+        new AccessReloader(
+            () ->
+                new AccessReloader.Reading.Parsed(
+                    new AccessList.Settings(files.get(), Map.of(), List.of()), () -> {}),
+            new AccessList(security, known, 100),
+            new AccessRules(security, table, List.of(), clock),
+            _ -> {},
             () -> {
               waiting.release();
               over.acquire();
@@ -86,7 +88,7 @@ final class TokenReloaderTest {
     assertThat(reload().isRunning()).isFalse();
   }
 
-  private TokenReloader reload() {
+  private AccessReloader reload() {
     return Objects.requireNonNull(reload);
   }
 
@@ -127,7 +129,17 @@ final class TokenReloaderTest {
 
   @Test
   void mistake_changesNothingAndIsToldOnce(CapturedOutput output) {
-    readOnce(() -> Map.of("app", token("the-token-itself", "reader")));
+    readOnce(
+        () ->
+            Map.of(
+                "app",
+                new TokenSettings(
+                    List.of(PASSWORD_HASH, "the-token-itself"),
+                    List.of("reader"),
+                    null,
+                    null,
+                    null,
+                    null)));
     readOnce();
     readOnce();
     assertThat(owner("password")).hasToString("app");
@@ -173,6 +185,13 @@ final class TokenReloaderTest {
 
     assertThat(owner("password")).isNull();
     assertThat(owner("test")).isNull();
+  }
+
+  @Test
+  void leakedToken_ends_evenIfItsSuccessorIsMistyped() {
+    readOnce(() -> Map.of("app", token(TEST_HASH.substring(1), "reader")));
+
+    assertThat(owner("password")).isNull();
   }
 
   @Test

@@ -32,7 +32,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tokens that come and go in the files of the settings while the service runs. */
 @ExtendWith(OutputCaptureExtension.class)
-final class TokenReloaderIT {
+final class AccessReloaderIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @TempDir private Path temp;

@@ -2,6 +2,7 @@ package io.varve.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.RemoteKeySourceException;
@@ -12,6 +13,7 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.proc.JWSVerificationKeySelector;
 import com.nimbusds.jwt.JWTClaimsSet;
+import io.varve.security.oidc.IssuerKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,13 +21,14 @@ import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.springframework.security.authentication.AuthenticationServiceException;
-import org.springframework.security.oauth2.server.resource.InvalidBearerTokenException;
+import org.springframework.security.authentication.CredentialsExpiredException;
 import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
 
 /** When keys are fetched, by a clock and an issuer that the test moves. */
-final class JwksCacheTest {
+final class IssuerKeysTest {
   private static final RSAKey ONE = TestIssuer.rsaKey("one");
   private static final RSAKey TWO = TestIssuer.rsaKey("two");
 
@@ -33,7 +36,7 @@ final class JwksCacheTest {
   private long now = -5;
   private int fetches;
   private boolean down;
-  private final JwksCache keys = new JwksCache(this::fetch, () -> now);
+  private final IssuerKeys keys = new IssuerKeys(this::fetch, () -> now);
 
   private JWKSet fetch() throws IOException {
     fetches++;
@@ -67,10 +70,11 @@ final class JwksCacheTest {
     assertThat(get("one")).containsExactly(ONE);
     assertThat(watch.isFailing()).isFalse();
     down = true;
-    pass(Duration.ofMinutes(5));
+    pass(Duration.ofSeconds(301));
     assertThat(get("one")).containsExactly(ONE);
     assertThat(watch.isFailing()).isTrue();
     down = false;
+    pass(Duration.ofSeconds(301));
     assertThat(get("one")).containsExactly(ONE);
     assertThat(watch.isFailing()).isFalse();
   }
@@ -88,12 +92,12 @@ final class JwksCacheTest {
     for (int i = 0; i < 100; i++) {
       assertThat(get("nobody-" + i)).isEmpty();
     }
-    assertThat(fetches).isEqualTo(3);
+    assertThat(fetches).isEqualTo(2);
     offered.add(TWO);
     assertThat(get("two")).isEmpty();
     pass(Duration.ofSeconds(10));
     assertThat(get("two")).containsExactly(TWO);
-    assertThat(fetches).isEqualTo(4);
+    assertThat(fetches).isEqualTo(3);
   }
 
   @Test
@@ -112,16 +116,16 @@ final class JwksCacheTest {
     for (int i = 0; i < 100; i++) {
       assertThatThrownBy(() -> get("one")).isInstanceOf(RemoteKeySourceException.class);
     }
-    assertThat(fetches).isEqualTo(3);
+    assertThat(fetches).isEqualTo(2);
   }
 
   @Test
-  void keys_areKeptForAnHourWhileTheIssuerIsDown() throws Exception {
+  void keys_areKeptForUpToAnHourWhileTheIssuerIsDown() throws Exception {
     assertThat(get("one")).containsExactly(ONE);
     down = true;
-    pass(Duration.ofMinutes(59));
+    pass(Duration.ofMinutes(54));
     assertThat(get("one")).containsExactly(ONE);
-    pass(Duration.ofMinutes(1));
+    pass(Duration.ofMinutes(6));
     assertThatThrownBy(() -> get("one")).isInstanceOf(RemoteKeySourceException.class);
     down = false;
     pass(Duration.ofSeconds(10));
@@ -137,7 +141,7 @@ final class JwksCacheTest {
             new JWSVerificationKeySelector<>(JWSAlgorithm.RS256, keys),
             new JwtClaimsValidator(
                 null, Set.of("varve"), Duration.ZERO, () -> Instant.EPOCH.plusNanos(now)),
-            new JwtPrincipalMapper(JwtPrincipalMapperTest.claims("roles", "", true), "jwt:"));
+            new JwtPrincipalMapper(null, "groups", List::of));
     JWTClaimsSet claims =
         new JWTClaimsSet.Builder()
             .subject("watcher")
@@ -154,6 +158,26 @@ final class JwksCacheTest {
         .isInstanceOf(AuthenticationServiceException.class);
     pass(Duration.ofHours(1));
     assertThatThrownBy(() -> callers.authenticate(token))
-        .isInstanceOf(InvalidBearerTokenException.class);
+        .isInstanceOf(CredentialsExpiredException.class);
+  }
+
+  @Test
+  void hangingIssuer_holdsUpNoRequestWhileTheKeysAreValid() throws Exception {
+    var responses = new Semaphore(1);
+    var slow =
+        new IssuerKeys(
+            () -> {
+              responses.acquireUninterruptibly();
+              return new JWKSet(ONE);
+            },
+            () -> now);
+    var any = new JWKSelector(new JWKMatcher.Builder().build());
+    assertThat(slow.get(any, null)).containsExactly(ONE);
+    pass(Duration.ofSeconds(270));
+
+    assertThat(slow.get(any, null)).containsExactly(ONE);
+    await().until(responses::hasQueuedThreads);
+    assertThat(slow.get(any, null)).containsExactly(ONE);
+    responses.release();
   }
 }

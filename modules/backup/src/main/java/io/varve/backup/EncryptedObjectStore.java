@@ -1,0 +1,136 @@
+package io.varve.backup;
+
+import io.varve.backup.encryption.BackupEncryption;
+import io.varve.model.StoreErrors;
+import io.varve.model.StoreException;
+import io.varve.model.StoreId;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The only way to the objects of a backup: encrypts what is written, and decrypts what is read.
+ * Without a key, it still recognizes encrypted objects. Listings have the stored sizes.
+ * Thread-safe.
+ */
+record EncryptedObjectStore(ObjectStore stored, BackupEncryption encryption)
+    implements ObjectStore {
+  @Override
+  public List<String> directories() {
+    return stored.directories();
+  }
+
+  @Override
+  public SortedMap<String, Metadata> list(String directory, String after) {
+    return stored.list(directory, after);
+  }
+
+  @Override
+  public void create(String path, Content content) {
+    stored.create(path, encrypted(path, content));
+  }
+
+  @Override
+  public void replace(String path, Content content) {
+    stored.replace(path, encrypted(path, content));
+  }
+
+  private Content encrypted(String path, Content content) {
+    if (!encryption.isOn()) {
+      return content;
+    }
+    var bytes =
+        new ByteArrayOutputStream(Math.toIntExact(encryption.storedBytes(path, content.bytes())));
+    try {
+      encrypt(path, content, bytes);
+    } catch (IOException e) {
+      throw cannotEncrypt(e);
+    }
+    return Content.of(bytes.toByteArray());
+  }
+
+  /**
+   * Stores content that may be too large for the heap. The ciphertext is written to the file {@code
+   * scratch} first, because an upload reads its bytes several times, and no two encryptions give
+   * the same bytes.
+   */
+  void storeFile(String path, Content content, boolean replaces, Path scratch) {
+    Content sent = content;
+    if (encryption.isOn()) {
+      MessageDigest digest = Sha256.newDigest();
+      try (OutputStream file = new DigestOutputStream(Files.newOutputStream(scratch), digest)) {
+        encrypt(path, content, file);
+        sent =
+            new Content(
+                () -> Files.newInputStream(scratch),
+                Files.size(scratch),
+                HexFormat.of().formatHex(digest.digest()));
+      } catch (IOException e) {
+        throw cannotEncrypt(e);
+      }
+    }
+    if (replaces) {
+      stored.replace(path, sent);
+    } else {
+      stored.create(path, sent);
+    }
+  }
+
+  private void encrypt(String path, Content content, OutputStream target) throws IOException {
+    try (InputStream plain = content.source().open();
+        OutputStream out = encryption.encrypt(path, target)) {
+      plain.transferTo(out);
+    }
+  }
+
+  private static StoreException cannotEncrypt(IOException e) {
+    return StoreErrors.io("encrypt a file for the backup", e.toString(), e);
+  }
+
+  @Override
+  public <T> T read(String path, Reader<T> reader) {
+    return stored.read(
+        path, content -> reader.read(encryption.decrypt(content, describe(path), path::equals)));
+  }
+
+  /**
+   * Returns the key of an object as {@link BackupEncryption#keyOf} does, or null if the object is
+   * missing or damaged.
+   */
+  @Nullable String keyOf(String path) {
+    try {
+      return stored.read(path, content -> encryption.keyOf(content, describe(path), path::equals));
+    } catch (StoreException e) {
+      var _ = BackupErrors.damageOf(e);
+      return null;
+    }
+  }
+
+  /** Whether a listed object has the size with which {@code file} would be stored now. */
+  boolean hasSize(Metadata listed, StoreId storeId, BackupManifest.File file) {
+    return listed.bytes() == encryption.storedBytes(file.path(storeId), file.bytes());
+  }
+
+  private static String describe(String path) {
+    return "Object " + path + " of the backup";
+  }
+
+  @Override
+  public void delete(String path) {
+    stored.delete(path);
+  }
+
+  @Override
+  public void close() {
+    stored.close();
+  }
+}

@@ -1,0 +1,76 @@
+package io.varve.cli;
+
+import io.varve.cli.output.AccessViews;
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.KeyEscaping;
+import io.varve.client.AccessInfo;
+import io.varve.client.CallerInfo;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** The commands that sign a person in, and show who may do what. */
+final class AccessCommands {
+  private AccessCommands() {}
+
+  @Command(name = "login", description = "Signs you in through a browser, on any device.")
+  static void login(@Mixin CommandContext context) throws InterruptedException {
+    if (context.connection().hasCredentials()) {
+      throw new CommandException(
+          ExitCode.USAGE,
+          "A token or a certificate is set, which would be used instead of the sign-in. Unset"
+              + " VARVE_TOKEN and VARVE_CERT, or remove the options.");
+    }
+    context
+        .connection()
+        .login()
+        .signIn(line -> context.shell().err().println(KeyEscaping.forTerminal(line)));
+    whoami(context);
+  }
+
+  @Command(name = "logout", description = "Ends your sign-in to this server.")
+  static void logout(@Mixin CommandContext context) {
+    context
+        .shell()
+        .err()
+        .println(
+            context.connection().login().signOut()
+                ? "Signed out."
+                : "You are not signed in to this server.");
+  }
+
+  @Command(name = "whoami", description = "Shows your name, your groups and your rights.")
+  static void whoami(@Mixin CommandContext context) {
+    CallerInfo caller = context.clientForOneRead().caller();
+    context.printer().one(AccessViews.caller(caller));
+    if (caller.rights().read().isEmpty() && caller.rights().service().isEmpty()) {
+      context
+          .shell()
+          .err()
+          .println(
+              "No grant names you or one of your groups. Show this output to the operator of the"
+                  + " server.");
+    }
+  }
+
+  @Command(
+      name = "access",
+      description = "Lists who has access: the grants and the tokens.",
+      footer = "Exits with 3 if the node's settings files have a mistake.")
+  static ExitCode access(@Mixin CommandContext context) {
+    AccessInfo access = context.admin().access();
+    context.printer().table(AccessViews.HEADER, access.entries().stream().map(AccessViews::entry));
+    if (access.error() != null) {
+      context
+          .shell()
+          .err()
+          .println(
+              "The settings files are not in effect. " + KeyEscaping.forTerminal(access.error()));
+      return ExitCode.CONFLICT;
+    }
+    if (access.entries().isEmpty()) {
+      context.shell().err().println("Authentication is off: every client has all rights.");
+    }
+    return ExitCode.OK;
+  }
+}

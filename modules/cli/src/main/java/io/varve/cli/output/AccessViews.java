@@ -1,0 +1,69 @@
+package io.varve.cli.output;
+
+import io.varve.client.AccessInfo;
+import io.varve.client.CallerInfo;
+import io.varve.client.Scan;
+import io.varve.client.VarveKey;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Shows callers and their rights. */
+public final class AccessViews {
+  public static final List<String> HEADER =
+      List.of("NAME", "MEMBERS", "READ", "WRITE", "SERVICE", "EXPIRES");
+
+  private AccessViews() {}
+
+  public static CommandOutput caller(CallerInfo caller) {
+    CallerInfo.Rights rights = caller.rights();
+    String text =
+        "author: %s\nid: %s\ngroups: %s\nread: %s\nwrite: %s\nservice: %s"
+            .formatted(
+                caller.author(),
+                caller.id().isEmpty() ? "-" : caller.id(),
+                names(caller.groups()),
+                ranges(rights.read()),
+                ranges(rights.write()),
+                names(rights.service()));
+    return new CommandOutput(JsonMapper.shared().readTree(caller.json()), text);
+  }
+
+  public static CommandOutput entry(AccessInfo.Entry entry) {
+    CallerInfo.Rights rights = entry.rights();
+    return new CommandOutput(
+        JsonMapper.shared().readTree(entry.json()),
+        String.join(
+            "\t",
+            entry.name(),
+            names(entry.members()),
+            ranges(rights.read()),
+            ranges(rights.write()),
+            names(rights.service()),
+            Objects.toString(entry.expiresAt(), "-")));
+  }
+
+  private static String names(List<String> all) {
+    return CommandOutput.column(all.isEmpty() ? null : String.join(", ", all));
+  }
+
+  /** Names each range by its prefix, if it has one. */
+  public static String ranges(List<Scan> all) {
+    return all.isEmpty()
+        ? "-"
+        : all.stream().map(AccessViews::range).collect(Collectors.joining(", "));
+  }
+
+  private static String range(Scan range) {
+    VarveKey start = range.start();
+    VarveKey end = range.end();
+    if (start == null && end == null) {
+      return "all keys";
+    }
+    String first = start == null ? "" : KeyEscaping.writeLine(start.bytes());
+    return start != null && Objects.equals(Scan.prefix(start).upperBound(), end)
+        ? first
+        : first + ".." + (end == null ? "" : KeyEscaping.writeLine(end.bytes()));
+  }
+}

@@ -1,0 +1,191 @@
+package io.varve.security;
+
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.security.access.AccessEntry;
+import io.varve.security.access.JwtGrant;
+import io.varve.security.access.Principal;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tokens, grants and secret prefixes that are in effect. One thread changes them, and any
+ * thread may read them.
+ */
+public final class AccessList {
+  private final TokenAuthenticator tokens;
+  private final SecurityProperties started;
+  private final long maxPrefixBytes;
+  private volatile List<JwtGrant> grants = List.of();
+  private volatile KeyRanges secrets = KeyRanges.NONE;
+
+  /** The settings that can change while the service runs. */
+  public record Settings(
+      Map<String, TokenSettings> tokens,
+      Map<String, GrantSettings> grants,
+      List<String> secretPrefixes) {
+    static Settings of(SecurityProperties security) {
+      return new Settings(security.tokens(), security.grants(), security.secretPrefixes());
+    }
+
+    boolean hasCallers() {
+      return !tokens.isEmpty() || !grants.isEmpty();
+    }
+  }
+
+  /** Applies the settings of the start. Throws {@link SecuritySettingsException}. */
+  public AccessList(SecurityProperties started, TokenAuthenticator tokens, long maxPrefixBytes) {
+    this.started = started;
+    this.tokens = tokens;
+    this.maxPrefixBytes = maxPrefixBytes;
+    var _ = replace(Settings.of(started));
+  }
+
+  public List<HashedToken> tokens() {
+    return tokens.tokens();
+  }
+
+  List<JwtGrant> grants() {
+    return grants;
+  }
+
+  /** The keys whose values clients should hide. */
+  public KeyRanges secrets() {
+    return secrets;
+  }
+
+  /**
+   * Applies all of the settings, or throws {@link SecuritySettingsException} and changes nothing.
+   */
+  TokenTable replace(Settings found) {
+    TokenTable table = TokenTable.of(found.tokens, maxPrefixBytes);
+    List<JwtGrant> parsed =
+        found.grants.entrySet().stream()
+            .map(entry -> entry.getValue().toGrant(entry.getKey(), started, maxPrefixBytes))
+            .toList();
+    secrets =
+        KeyRanges.of(
+            found.secretPrefixes.stream()
+                .map(
+                    text ->
+                        RightsSettings.parsedPrefix(
+                            "varve.security.secret-prefixes", text, maxPrefixBytes))
+                .map(KeyRange::prefix)
+                .toList());
+    tokens.replace(table.all());
+    grants = parsed;
+    return table;
+  }
+
+  /**
+   * Applies only the changes that take access away, because a mistake must neither keep a caller in
+   * nor let a caller in.
+   */
+  void restrictTo(Settings mistaken) {
+    tokens.replace(
+        tokens().stream()
+            .flatMap(token -> restrict(token, mistaken.tokens.get(token.owner().name())))
+            .toList());
+    grants =
+        grants.stream()
+            .flatMap(grant -> restrict(grant, mistaken.grants.get(grant.rights().name())))
+            .toList();
+  }
+
+  private Stream<HashedToken> restrict(HashedToken token, @Nullable TokenSettings written) {
+    if (written == null || !written.lists(token)) {
+      return Stream.empty();
+    }
+    try {
+      return Stream.of(
+          token.limitedTo(written.toHashedTokens(token.owner().name(), maxPrefixBytes).getFirst()));
+    } catch (SecuritySettingsException _) {
+      return Stream.of(token);
+    }
+  }
+
+  private Stream<JwtGrant> restrict(JwtGrant grant, @Nullable GrantSettings written) {
+    if (written == null || !Objects.equals(written.issuer(), grant.issuer())) {
+      return Stream.empty();
+    }
+    Principal limit;
+    try {
+      limit = written.toGrant(grant.rights().name(), started, maxPrefixBytes).rights();
+    } catch (SecuritySettingsException _) {
+      limit = grant.rights();
+    }
+    return Stream.of(grant.limitedTo(written.members()::contains, limit));
+  }
+
+  /**
+   * Removes each token whose hash, each certificate whose subject, and each member whose name
+   * {@code isGone}.
+   */
+  void remove(Predicate<String> isGone) {
+    tokens.replace(
+        tokens().stream()
+            .filter(
+                token ->
+                    !isGone.test(
+                        Objects.requireNonNullElse(token.certificateSubject(), token.hex())))
+            .toList());
+    grants =
+        grants.stream()
+            .map(grant -> grant.limitedTo(member -> !isGone.test(member.name()), grant.rights()))
+            .toList();
+  }
+
+  /** Returns the grants and tokens, sorted by name. */
+  public List<AccessEntry> entries() {
+    Stream<AccessEntry> ofTokens =
+        tokens().stream()
+            .collect(Collectors.groupingBy(token -> token.owner().id()))
+            .values()
+            .stream()
+            .map(AccessList::entryOf);
+    return Stream.concat(
+            grantEntries().stream(), ofTokens.sorted(Comparator.comparing(AccessEntry::name)))
+        .toList();
+  }
+
+  /** Returns the grants, sorted by name. */
+  public List<AccessEntry> grantEntries() {
+    return grants.stream()
+        .map(AccessList::entryOf)
+        .sorted(Comparator.comparing(AccessEntry::name))
+        .toList();
+  }
+
+  private static AccessEntry entryOf(List<HashedToken> ofOneOwner) {
+    HashedToken first = ofOneOwner.getFirst();
+    return new AccessEntry(
+        first.owner().id(),
+        ofOneOwner.stream()
+            .map(
+                token ->
+                    token.certificateSubject() == null
+                        ? "token"
+                        : "certificate " + token.certificateSubject())
+            .toList(),
+        first.owner().rights(),
+        first.expiresAt(),
+        ofOneOwner.stream().map(HashedToken::hex).collect(Collectors.toSet()));
+  }
+
+  private static AccessEntry entryOf(JwtGrant grant) {
+    String issuer = grant.issuer() == null ? "" : " of " + grant.issuer();
+    return new AccessEntry(
+        grant.rights().id(),
+        grant.members().stream().map(member -> member + issuer).sorted().toList(),
+        grant.rights().rights(),
+        null,
+        Set.of());
+  }
+}

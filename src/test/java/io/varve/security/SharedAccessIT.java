@@ -1,0 +1,386 @@
+package io.varve.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.varve.VarveApplication;
+import io.varve.backup.encryption.Keyset;
+import io.varve.cli.CommandLineRunner;
+import io.varve.cli.CommandLineRunner.Ended;
+import io.varve.cli.output.DurableRename;
+import io.varve.client.HeldLock;
+import io.varve.client.Scan;
+import io.varve.client.VarveClient;
+import io.varve.client.WatchEvent;
+import io.varve.client.WatchStream;
+import io.varve.web.Api;
+import io.varve.web.TokenFixture;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ConfigurableApplicationContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Tokens and JWTs on one server, with a settings file that changes, and a provider that may lie.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class SharedAccessIT {
+  private static final String SETTINGS =
+      """
+      varve.security:
+        secret-prefixes: [pay/secrets/]
+        tokens:
+          root: {sha256: "%s", roles: [admin, writer]}
+          leaver: {sha256: "%s", roles: [reader]}
+        grants:
+          pay: {groups: [pay, interns], roles: [writer], prefixes: [pay/, shared/a/, shared/c/]}
+      """
+          .formatted(TokenFixture.sha256("root"), TokenFixture.sha256("leaver"));
+
+  private Path directory;
+  private TestIssuer issuer;
+  private ConfigurableApplicationContext server;
+  private int port;
+
+  @BeforeAll
+  void start(@TempDir Path temp) throws IOException {
+    directory = temp;
+    issuer = TestIssuer.start();
+    write(SETTINGS);
+    server =
+        SpringApplication.run(
+            VarveApplication.class,
+            "--varve.data-dir=" + temp.resolve("data"),
+            "--server.port=0",
+            "--spring.config.import=" + temp.resolve("access.yml"),
+            "--varve.security.mode=token",
+            "--varve.security.reload-interval=50ms",
+            "--varve.security.jwt.issuer-uri=" + issuer.uri(),
+            "--varve.security.jwt.client-id=varve",
+            "--varve.backup.keyset-file="
+                + Files.writeString(temp.resolve("keyset"), Keyset.withNewKey(null)));
+    port = server.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+    for (String key : List.of("pay/limit", "shared/a/1", "shared/b/1", "shared/c/1", "web/title")) {
+      succeed("root", "put", key, "1");
+    }
+  }
+
+  @AfterAll
+  void stop() {
+    server.close();
+    issuer.close();
+  }
+
+  @BeforeEach
+  void restoreSettings() throws IOException {
+    write(SETTINGS);
+    await()
+        .until(() -> status("leaver") == 200 && !server.getBean(AccessReloader.class).isFailing());
+  }
+
+  private void write(String settings) throws IOException {
+    DurableRename.write(directory.resolve("access.yml"), settings);
+  }
+
+  private String memberOf(String group) {
+    return issuer.sign(
+        issuer
+            .claims("17")
+            .claim("groups", group)
+            .claim("email", "ada@example.com")
+            .claim("email_verified", true)
+            .build());
+  }
+
+  private int status(String token) {
+    return new Api(port).get("/v1/kv/pay/limit", "Authorization", "Bearer " + token).status();
+  }
+
+  private Ended run(String token, String... command) {
+    return new CommandLineRunner(
+            Map.of("VARVE_URL", "http://127.0.0.1:" + port, "VARVE_TOKEN", token), false)
+        .run(command);
+  }
+
+  @CanIgnoreReturnValue
+  private String succeed(String token, String... command) {
+    Ended ended = run(token, command);
+    assertThat(ended.code()).as(ended.err()).isZero();
+    return ended.out() + ended.err();
+  }
+
+  private JsonNode audit() {
+    return new Api(port)
+        .get("/v1/admin/audit", "Authorization", "Bearer root")
+        .json()
+        .path("lines");
+  }
+
+  @Test
+  void bareCommands_showTheKeysOfTheTeam() {
+    String ada = memberOf("pay");
+    succeed(ada, "put", "pay/limit", "2");
+
+    assertThat(succeed(ada, "ls")).isEqualTo("pay/\nshared/\n");
+    assertThat(succeed(ada, "ls", "shared")).isEqualTo("shared/a/\nshared/c/\n");
+    assertThat(succeed(ada, "scan", "--reverse", "--limit", "2"))
+        .isEqualTo("shared/c/1\t1\nshared/a/1\t1\n");
+    for (String command : List.of("scan", "log --limit 99", "blame", "diff --from 0")) {
+      assertThat(succeed(ada, command.split(" ")))
+          .contains("pay/limit", "shared/c/1")
+          .doesNotContain("web/", "shared/b");
+    }
+    assertThat(succeed(ada, "blame", "pay/limit")).contains("user:ada@example.com");
+    assertThat(run(ada, "ls", "web").code()).isEqualTo(4);
+  }
+
+  @Test
+  void timeline_countsTheCommitsOfAllPrefixesOfTheTeam() {
+    for (int flushes = 0; flushes < 2; flushes++) {
+      assertThat(
+              new Api(port)
+                  .get("/v1/timeline?to=5", "Authorization", "Bearer " + memberOf("pay"))
+                  .json()
+                  .path("commits")
+                  .asInt())
+          .isEqualTo(3);
+      assertThat(
+              new Api(port)
+                  .send("POST", "/v1/admin/flush", new byte[0], "Authorization", "Bearer root")
+                  .status())
+          .isEqualTo(200);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"text", "pretty", "json", "ndjson"})
+  void secret_isHiddenUntilItIsRevealed(String format) {
+    String ada = memberOf("pay");
+    String key = "pay/secrets/" + format;
+    long first =
+        Long.parseLong(
+            succeed(ada, "put", key, "{\"password\":\"hunter1\"}").replaceAll("\\D", ""));
+    succeed(ada, "put", key, "{\"password\":\"hunter2\"}");
+    succeed(ada, "queue", "add", key, "hunter3");
+
+    for (String command :
+        List.of(
+            "scan",
+            "history " + key,
+            "diff --from " + first,
+            "show " + first,
+            "watch --limit 1 --after " + first,
+            "queue jobs " + key)) {
+      assertThat(succeed(ada, (command + " --output " + format).split(" ")))
+          .as(command)
+          .doesNotContain("hunter")
+          .containsAnyOf("(secret", "\"secret\":true");
+      assertThat(succeed(ada, (command + " --reveal --output " + format).split(" ")))
+          .as(command)
+          .contains("hunter");
+    }
+    for (String revert :
+        List.of("--dry-run --commit " + (first + 1), "--prefix pay/ --revision " + first)) {
+      assertThat(succeed(ada, ("revert --output " + format + " " + revert).split(" ")))
+          .contains("brings back an older secret in pay/secrets/", "olderSecrets")
+          .doesNotContain("hunter");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "    typo: {groups: [new], roles: [write]}",
+        "    typo: {group: [new], roles: [writer]}",
+        "    typo: {groups: [new, roles: [writer]}",
+        "varve.security: {}"
+      })
+  void mistake_keepsNoRemovedCallerIn(String mistake) throws IOException {
+    assertThat(status(memberOf("interns"))).isEqualTo(200);
+
+    write(SETTINGS.replace("interns", "new").replace("leaver:", "# leaver:") + mistake);
+
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(
+                        audit()
+                            .valueStream()
+                            .filter(line -> line.has("entry"))
+                            .limit(2)
+                            .map(
+                                line ->
+                                    line.path("reason").asString()
+                                        + " "
+                                        + line.at("/entry/name").asString()))
+                    .containsExactly("removed token:leaver", "changed grant:pay"));
+    assertThat(
+            Stream.of("leaver", memberOf("interns"), memberOf("new"), memberOf("pay"))
+                .map(this::status))
+        .containsExactly(401, 403, 403, 200);
+    assertThat(new Api(port).get("/actuator/health").body()).contains("DEGRADED");
+    assertThat(run("root", "access"))
+        .returns(3, Ended::code)
+        .extracting(Ended::out)
+        .asString()
+        .contains("grant:pay\tgroup pay\t")
+        .doesNotContain("leaver");
+  }
+
+  @Test
+  void refusal_hasItsReasonInTheAuditLog() {
+    Map.of(
+            "guess",
+            "not known",
+            issuer.sign(issuer.claims("17").audience("other").build()),
+            "another audience",
+            issuer.sign(issuer.claims("17").issuer("https://other.example").build()),
+            "another issuer",
+            issuer.sign(
+                issuer
+                    .claims("17")
+                    .issueTime(null)
+                    .expirationTime(Date.from(Instant.EPOCH))
+                    .build()),
+            "expired",
+            memberOf("pay") + "x",
+            "not signed with a key",
+            memberOf("other"),
+            "No grant")
+        .forEach(
+            (token, reason) -> {
+              assertThat(status(token)).isIn(401, 403);
+              assertThat(
+                      audit()
+                          .valueStream()
+                          .filter(line -> line.path("audit").asString().equals("refused"))
+                          .findFirst()
+                          .orElseThrow()
+                          .path("reason")
+                          .asString())
+                  .contains(reason);
+            });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "sub, '', 200, expiresInSeconds",
+    "iss, '', 401, issuer",
+    "aud, '', 401, audience",
+    "nonce, '', 401, nonce",
+    "sub, x, 401, state",
+    "sub, &iss=https://other.example, 401, issuer"
+  })
+  void codeFlow_acceptsOnlyTheResponseToItsAttempt(
+      String changedClaim, String afterState, int status, String text) {
+    JsonNode begun = step("code", "{\"redirectUri\":\"http://127.0.0.1/console/\"}").json();
+    ObjectNode attempt = begun.withObjectProperty("attempt");
+    issuer.issue(
+        issuer.sign(
+            issuer
+                .claims("17")
+                .audience("varve")
+                .claim("nonce", attempt.path("nonce").asString())
+                .claim(changedClaim, "other")
+                .build()));
+
+    Api.Response response =
+        step(
+            "finish",
+            attempt
+                .put("query", "code=c&state=" + attempt.path("state").asString() + afterState)
+                .toString());
+
+    assertThat(begun.path("url").asString())
+        .contains("code_challenge_method=S256")
+        .doesNotContain(attempt.path("codeVerifier").asString());
+    assertThat(response.status()).as(response.body()).isEqualTo(status);
+    assertThat(response.body()).contains(text);
+  }
+
+  @Test
+  void providerThatIsDown_isNoRefusal() {
+    issuer.fail();
+    try {
+      assertThat(step("renew", "{\"refreshToken\":\"r\"}").status()).isEqualTo(503);
+      assertThat(status("root")).isEqualTo(200);
+    } finally {
+      issuer.recover();
+    }
+  }
+
+  private Api.Response step(String name, String body) {
+    return new Api(port).send("POST", "/sign-in/" + name, body, "Content-Type", "application/json");
+  }
+
+  @Test
+  void watchAndWaitForALock_takeUpARotatedTokenFile() throws Exception {
+    String before = SETTINGS.replace("[reader]", "[writer]");
+    write(before);
+    Path file = Files.writeString(directory.resolve("token"), "leaver\n");
+    URI url = URI.create("http://127.0.0.1:" + port);
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor(); VarveClient client = VarveClient.builder(url).tokenFile(file).build();
+        VarveClient root = VarveClient.builder(url).token("root").build();
+        
+        WatchStream watch = client.watch(Scan.prefix("web/")).open()) {
+      await().until(() -> !client.caller().rights().write().isEmpty());
+      HeldLock held = root.lock("web/lock").acquire();
+      Future<HeldLock> waiter = threads.submit(() -> client.lock("web/lock").acquire());
+      await().until(() -> run("root", "locks", "--output", "json").out().contains("\"waiting\":1"));
+
+      Files.writeString(file, "successor\n");
+      write(before.replace(TokenFixture.sha256("leaver"), TokenFixture.sha256("successor")));
+      await().until(() -> audit().toString().contains("/v1/locks/acquire"));
+      held.close();
+
+      waiter.get().close();
+      long revision = root.put("web/title", "2").revision();
+      assertThat(
+              Stream.generate(watch::next).filter(WatchEvent.Commit.class::isInstance).findFirst())
+          .get()
+          .extracting("revision")
+          .isEqualTo(revision);
+    }
+  }
+
+  @Test
+  void archive_isEncrypted_andNeedsItsKey() throws IOException {
+    Path archive = directory.resolve("archive");
+    String other = directory.resolve("other").toString();
+    String own = directory.resolve("keyset").toString();
+    assertThat(succeed("root", "backup", archive.toString())).contains("was not verified");
+    succeed("root", "backup", "new-key", other);
+    succeed("root", "backup", "new-key", own);
+
+    assertThat(Files.readString(archive, StandardCharsets.ISO_8859_1))
+        .doesNotContain("pay/limit", "MANIFEST");
+    assertThat(succeed("root", "backup", "verify", archive.toString(), "--keyset-file", own))
+        .contains("storeId");
+    assertThat(run("root", "backup", "verify", archive.toString()).err())
+        .contains("no keyset is configured");
+    assertThat(run("root", "backup", "verify", archive.toString(), "--keyset-file", other).err())
+        .contains("which is not in " + other);
+  }
+}
