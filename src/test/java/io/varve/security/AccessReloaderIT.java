@@ -17,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
@@ -180,7 +181,8 @@ final class AccessReloaderIT {
                     token,
                     new TlsFiles(null, null, null),
                     null,
-                    Map.of())
+                    Map.of(),
+                    InstantSource.system())
                 .connect(false)) {
       assertThatThrownBy(() -> client.get("a")).hasMessageContaining("401");
 

@@ -341,14 +341,15 @@ final class SharedAccessIT {
     write(before);
     Path file = Files.writeString(directory.resolve("token"), "leaver\n");
     URI url = URI.create("http://127.0.0.1:" + port);
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor(); VarveClient client = VarveClient.builder(url).tokenFile(file).build();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+        VarveClient client = VarveClient.builder(url).tokenFile(file).build();
         VarveClient root = VarveClient.builder(url).token("root").build();
-        
         WatchStream watch = client.watch(Scan.prefix("web/")).open()) {
       await().until(() -> !client.caller().rights().write().isEmpty());
       HeldLock held = root.lock("web/lock").acquire();
       Future<HeldLock> waiter = threads.submit(() -> client.lock("web/lock").acquire());
-      await().until(() -> run("root", "locks", "--output", "json").out().contains("\"waiting\":1"));
+      await()
+          .until(() -> run("root", "locks", "--output", "json").out().contains("\"waiters\":[\""));
 
       Files.writeString(file, "successor\n");
       write(before.replace(TokenFixture.sha256("leaver"), TokenFixture.sha256("successor")));

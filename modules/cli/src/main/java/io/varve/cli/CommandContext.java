@@ -119,7 +119,9 @@ final class CommandContext implements AutoCloseable {
   ConnectionSettings connection() {
     if (connection == null) {
       var tls = new TlsFiles(authorities, certificate, privateKey);
-      connection = ConnectionSettings.of(url, tokenFile, tls, profile, shell.environment());
+      connection =
+          ConnectionSettings.of(
+              url, tokenFile, tls, profile, shell.environment(), Cli.usersClock());
     }
     return connection;
   }

@@ -107,7 +107,7 @@ final class RevertCommands {
     VarveClient client = message.client(context);
     Revert revert = options.relaxed(options.revert(range.scan(context)));
     Function<Revert, RevertResult> send = request -> options.send(client, options.relaxed(request));
-    var preview = new RevertPreview(client, revert, context.shell().err());
+    var preview = new RevertPreview(client, revert, context.shell().err(), Cli.usersClock());
     long olderSecrets = preview.warnOfOlderSecrets(context.caller().secrets());
     if (!options.isDryRun && confirmation.asks(context)) {
       confirm(

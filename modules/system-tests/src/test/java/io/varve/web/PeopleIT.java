@@ -133,7 +133,7 @@ final class PeopleIT {
                               .formatted(i, "v".repeat(i % 1_000 == 999 ? 900_000 : 500)))
                   .toList());
 
-      var imported = shell.run("import", entries.toString());
+      var imported = shell.run("import", entries.toString(), "--no-end-mark");
       assertThat(imported.code()).as(imported.err()).isZero();
       assertThat(shell.run("scan", "--keys-only").out()).hasLineCount(3_000);
       assertThat(shell.run("put", "large", "v".repeat(2 << 20)).err())

@@ -69,8 +69,8 @@ final class TeamsDocumentIT {
       ShellDocument written = ShellDocument.read(localPage);
       var person =
           CompletableFuture.runAsync(
-              () ->
-                  new ProviderPages(browser).confirmDevice(directory.resolve("login.txt"), "ada"));
+              () -> new ProviderPages(browser).confirmDevice(directory.resolve("login.txt"), "ada"),
+              Thread::startVirtualThread);
 
       ShellDocument real = written.runWithCli(ports.get(0), PROLOGUE.formatted(directory));
 

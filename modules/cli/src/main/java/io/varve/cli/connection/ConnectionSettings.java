@@ -1,6 +1,5 @@
 package io.varve.cli.connection;
 
-
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
 import io.varve.client.VarveClient;
@@ -9,6 +8,7 @@ import java.io.Reader;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,12 @@ import org.jspecify.annotations.Nullable;
  * @param logins the directory with the tokens of {@code varve login}
  */
 public record ConnectionSettings(
-    List<URI> urls, @Nullable String token, @Nullable Path tokenFile, TlsFiles tls, Path logins) {
+    List<URI> urls,
+    @Nullable String token,
+    @Nullable Path tokenFile,
+    TlsFiles tls,
+    Path logins,
+    InstantSource clock) {
   private static final String DEFAULT_URL = "http://localhost:8080";
   private static final String DEFAULT_PROFILE = "default";
   private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
@@ -55,7 +60,8 @@ public record ConnectionSettings(
       @Nullable Path tokenFile,
       TlsFiles tlsOptions,
       @Nullable String profile,
-      Map<String, String> environment) {
+      Map<String, String> environment,
+      InstantSource clock) {
     if (url != null && profile != null) {
       throw new CommandException(ExitCode.USAGE, "Specify --url or --profile, not both.");
     }
@@ -72,7 +78,8 @@ public record ConnectionSettings(
             tlsOptions
                 .or(tlsFiles(variables, "VARVE_CACERT", "VARVE_CERT", "VARVE_KEY"))
                 .or(tlsFiles(saved, "cacert", "cert", "key")),
-            settingsFile(environment).resolveSibling("logins"));
+            settingsFile(environment).resolveSibling("logins"),
+            clock);
     if (!tlsOptions.isEmpty() && !settings.usesTls()) {
       throw new CommandException(
           ExitCode.USAGE, "--cacert, --cert and --key need a URL that begins with https://.");
@@ -104,7 +111,7 @@ public record ConnectionSettings(
 
   /** Returns the sign-in to this server, which may not have happened yet. */
   public Login login() {
-    return new Login(urls, this::sslContext, logins);
+    return new Login(urls, this::sslContext, logins, clock);
   }
 
   /** Whether a token or a certificate is given, either of which takes precedence over a sign-in. */

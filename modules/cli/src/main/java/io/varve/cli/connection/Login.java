@@ -51,13 +51,14 @@ public final class Login {
   private final List<URI> urls;
   private final Supplier<@Nullable SSLContext> tls;
   private final Path file;
-  private final InstantSource clock = InstantSource.system();
+  private final InstantSource clock;
 
   /** The content of the file. The times are those of this machine's clock. */
   private record Saved(
       String token, @Nullable String refreshToken, long renewAtMs, long expiresAtMs) {}
 
-  Login(List<URI> urls, Supplier<@Nullable SSLContext> tls, Path directory) {
+  Login(List<URI> urls, Supplier<@Nullable SSLContext> tls, Path directory, InstantSource clock) {
+    this.clock = clock;
     this.urls = urls;
     this.tls = tls;
     String server = urls.stream().map(Login::base).sorted().collect(Collectors.joining(","));

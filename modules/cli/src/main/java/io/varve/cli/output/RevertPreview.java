@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Objects;
 
 /** Tells the user what a revert would change, by reads and dry runs. */
-public record RevertPreview(VarveClient client, Revert revert, PrintStream err) {
+public record RevertPreview(
+    VarveClient client, Revert revert, PrintStream err, InstantSource clock) {
   private static final int MAX_LINES_PER_KEY = 12;
   private static final int MAX_LINE_CHARACTERS = 200;
 
@@ -81,12 +82,7 @@ public record RevertPreview(VarveClient client, Revert revert, PrintStream err) 
               .at(plan.revertedTo())
               .get(key)
               .filter(
-                  entry ->
-                      entry
-                          .value()
-                          .expiresAt()
-                          .map(InstantSource.system().instant()::isBefore)
-                          .orElse(true))
+                  entry -> entry.value().expiresAt().map(clock.instant()::isBefore).orElse(true))
               .orElse(null);
       return secrets.difference(new KeyDifference(key, now, then)).pretty().get();
     } catch (VarveException e) {
