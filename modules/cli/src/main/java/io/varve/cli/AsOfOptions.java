@@ -3,7 +3,8 @@ package io.varve.cli;
 import io.varve.cli.formats.TimeArgument;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
-import io.varve.client.ConditionalTransaction;
+import io.varve.client.ClientTransaction;
+import io.varve.client.ClientTransactionOptions;
 import io.varve.client.EntryReader;
 import io.varve.client.Scan;
 import io.varve.client.StorePoint;
@@ -38,12 +39,7 @@ final class AsOfOptions {
 
   /** Returns a reader that reads all {@code parts} at one revision. */
   EntryReader of(VarveClient client, List<Scan> parts) {
-    return isNow() && parts.size() > 1
-        ? client.at(
-            client
-                .run(new ConditionalTransaction(List.of(), List.of(), List.of(), null))
-                .revision())
-        : of(client);
+    return isNow() && parts.size() > 1 ? client.at(newestRevision(client)) : of(client);
   }
 
   /** Returns null for the newest state. */
@@ -56,5 +52,12 @@ final class AsOfOptions {
           ExitCode.USAGE, "--revision takes a number or a tag. For a time, use --at.");
     }
     return time == null ? revision : StorePoint.of(time);
+  }
+
+  static long newestRevision(VarveClient client) {
+    try (ClientTransaction now =
+        client.begin(new ClientTransactionOptions(null, true, null, null, null))) {
+      return now.snapshotRevision();
+    }
   }
 }

@@ -371,7 +371,6 @@ final class HttpTransport {
     Backoff backoff = backoff();
     Attempt attempt = null;
     int renumberings = 0;
-    boolean hasRenewed = false;
     List<String> untrusted = new ArrayList<>();
     while (true) {
       String node = nodes.choose(call, untrusted);
@@ -390,10 +389,6 @@ final class HttpTransport {
             && ++renumberings <= MAX_RENUMBERINGS) {
           continue;
         }
-        if (!hasRenewed && attempt != null && isRenewed(attempt, e)) {
-          hasRenewed = true;
-          continue;
-        }
         if (e.code().equals(Problem.TLS_FAILED)) {
           untrusted.add(node);
           if (untrusted.size() < Math.max(MIN_HANDSHAKES, nodes.candidates().size())) {
@@ -404,21 +399,6 @@ final class HttpTransport {
           throw last(call, attempt, e);
         }
       }
-    }
-  }
-
-  /**
-   * Whether an attempt was refused for a token that has been replaced since, as can happen during a
-   * wait.
-   */
-  private boolean isRenewed(Attempt refused, VarveException failure) {
-    BearerToken token = settings.token();
-    try {
-      return failure instanceof UnauthenticatedException
-          && token != null
-          && !token.header().equals(refused.credentials().first("Authorization").orElse(""));
-    } catch (VarveException e) {
-      return false;
     }
   }
 

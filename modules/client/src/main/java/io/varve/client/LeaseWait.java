@@ -85,6 +85,7 @@ final class LeaseWait {
     long startNanos = calls.nanoTime();
     LongSupplier leftNanos = () -> Math.max(0, timeoutNanos - (calls.nanoTime() - startNanos));
     boolean mustRespond = kind == Kind.LOCK;
+    boolean wasUnauthenticated = false;
     do {
       try {
         // The first request for a lock only takes a place, to learn whether the server responds.
@@ -98,7 +99,16 @@ final class LeaseWait {
           return grant;
         }
         mustRespond = false;
+        wasUnauthenticated = false;
       } catch (VarveException e) {
+        // A token can end during a wait, and the next request has the renewed token.
+        if (e instanceof UnauthenticatedException
+            && !mustRespond
+            && !wasUnauthenticated
+            && leftNanos.getAsLong() > 0) {
+          wasUnauthenticated = true;
+          continue;
+        }
         mayRemain |=
             mustRespond
                 || e.failureKind() == FailureKind.UNKNOWN
