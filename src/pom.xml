@@ -160,6 +160,15 @@
       <version>5.1.0</version>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>js-yaml</artifactId>
+      <version>4.1.1</version>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <!-- Version 5 needs no bundler and no inline styles. packaging/build.xml keeps only the files that the console loads. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>

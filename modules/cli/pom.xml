@@ -41,6 +41,10 @@
       <artifactId>commons-io</artifactId>
       <version>${commons-io.version}</version>
     </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+    </dependency>
     <!-- Reads the objects of Kubernetes. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>

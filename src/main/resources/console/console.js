@@ -16,6 +16,7 @@ import {sidebar} from './ui/sidebar.js';
 import * as access from './views/access.js';
 import * as chain from './views/chain.js';
 import * as history from './views/history.js';
+import * as instances from './views/instances.js';
 import * as live from './views/live.js';
 import * as operate from './views/operate.js';
 import * as overview from './views/overview.js';
@@ -32,6 +33,7 @@ const VIEWS = [
   {name: 'keys', title: 'Keys', group: 'Data', ...keys},
   {name: 'history', title: 'History', group: 'Data', ...history},
   {name: 'live', title: 'Live', group: 'Data', ...live},
+  {name: 'instances', title: 'Instances', group: 'Data', ...instances},
   {name: 'queues', title: 'Locks and queues', group: 'Data', ...queues},
   {name: 'transaction', title: 'Transaction', group: 'Data', ...transaction},
   {name: 'chain', title: 'Chain', group: 'Data', ...chain},

@@ -10,7 +10,11 @@ const RETRY_MS = 10_000;
 /** Carries the provider's response from a pop-up to the tab that has opened the pop-up. */
 const responses = new BroadcastChannel('varve.sign-in');
 
+/** A duplicated tab has the same refresh token, which serves only once. The tab that uses it tells the other tabs. */
+const renewals = new BroadcastChannel('varve.renewals');
+
 let renewal = null;
+let waitForOtherTab = null;
 
 const step = (name, json) => call('POST', `/sign-in/${name}`, {json, isPublic: true});
 const stored = key => JSON.parse(sessionStorage.getItem(key));
@@ -66,9 +70,9 @@ export async function finishLogin() {
   }
 }
 
-function keep({token, expiresInSeconds, refreshToken = stored(LOGIN_KEY)?.refreshToken}) {
+function keep({token, expiresInSeconds, refreshToken = stored(LOGIN_KEY)?.refreshToken}, receivedAt = Date.now()) {
   const lifetimeMs = expiresInSeconds * 1000;
-  store(LOGIN_KEY, {refreshToken, renewAt: Date.now() + lifetimeMs / 2, expiresAt: Date.now() + lifetimeMs});
+  store(LOGIN_KEY, {refreshToken, renewAt: receivedAt + lifetimeMs / 2, expiresAt: receivedAt + lifetimeMs});
   sessionStorage.setItem(TOKEN_KEY, token);
   credentials.token = token;
 }
@@ -77,24 +81,47 @@ function keep({token, expiresInSeconds, refreshToken = stored(LOGIN_KEY)?.refres
 export async function renewIfDue(onRenewed) {
   const login = stored(LOGIN_KEY);
   if (login?.refreshToken && Date.now() >= login.renewAt) {
-    renewal ??= renew(login, onRenewed).finally(() => {
+    renewal ??= renewInOneTab(login, onRenewed).finally(() => {
       renewal = null;
     });
     await (Date.now() >= login.expiresAt && renewal);
   }
 }
 
+renewals.onmessage = ({data: {used, tokens, receivedAt}}) => {
+  if (stored(LOGIN_KEY)?.refreshToken === used) {
+    keep(tokens, receivedAt);
+    waitForOtherTab?.abort();
+  }
+};
+
+/** The tab that has renewed a token never releases the lock of that token. A page without TLS has no locks. */
+function renewInOneTab(login, onRenewed) {
+  waitForOtherTab = new AbortController();
+  const signal = AbortSignal.any([waitForOtherTab.signal, AbortSignal.timeout(RETRY_MS)]);
+  return !navigator.locks ? renew(login, onRenewed) : new Promise(done => {
+    navigator.locks.request(`varve.renewal.${login.expiresAt}`, {signal}, async () => {
+      const isRenewed = await renew(login, onRenewed);
+      done();
+      await (isRenewed && new Promise(() => {}));
+    }).catch(done);
+  });
+}
+
 async function renew(login, onRenewed) {
   const tokens = await step('renew', {refreshToken: login.refreshToken}).catch(() => null);
   if (stored(LOGIN_KEY)?.refreshToken !== login.refreshToken) {
-    return; // the person has signed out meanwhile
+    return false; // the person has signed out meanwhile
   }
   if (tokens) {
-    keep(tokens);
+    const receivedAt = Date.now();
+    keep(tokens, receivedAt);
+    renewals.postMessage({used: login.refreshToken, tokens, receivedAt});
     onRenewed();
   } else {
     store(LOGIN_KEY, {...login, renewAt: Date.now() + RETRY_MS});
   }
+  return tokens !== null;
 }
 
 export function forgetLogin() {

@@ -141,6 +141,9 @@ export async function readTags(range, name) {
   return tags;
 }
 
+/** Returns the `reports` of the instances that follow a key of a range, and whether they are `complete`. */
+export const readReports = range => call('GET', '/v1/reports', {query: rangeQuery(range)});
+
 export function setTag(name, prefix, revision, message) {
   return call('POST', '/v1/tags', {json: {name, prefix: toJson(prefix), revision}, message});
 }

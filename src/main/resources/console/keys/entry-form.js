@@ -3,8 +3,8 @@
 import {html, nothing} from '../lib/lit-html/lit-html.js';
 import {call, Problem} from '../core/api.js';
 import {ofArray, ofParameter, ofText, toParameter, toText} from '../core/bytes.js';
+import {mistakeIn} from '../core/documents.js';
 import {size} from '../core/format.js';
-import {isJsonType, syntaxError} from '../core/json.js';
 import {updating} from '../core/render.js';
 import {ask, confirmDiscard} from '../ui/dialog.js';
 import {diffView} from '../ui/diff.js';
@@ -14,6 +14,7 @@ import {acting, attempt, submitting} from '../ui/notice.js';
 import {button, textField} from '../ui/parts.js';
 import {ValueViewer} from '../ui/value.js';
 import {ExpiryField} from './expiry-field.js';
+import {rolloutFields} from './rollout.js';
 
 const CONTENT_TYPES = ['application/json', 'text/plain', 'application/yaml', 'application/xml'];
 
@@ -78,8 +79,9 @@ export class EntryForm {
       expiresAt: this.#expiry.read(fields),
       message: fields.message,
     };
-    if (await confirmSave(this.#original, entry)) {
-      await this.#handlers.save(entry);
+    const choices = await confirmSave(this.#original, entry);
+    if (choices) {
+      await this.#handlers.save({...entry, choices});
     }
   }
 
@@ -130,15 +132,16 @@ export class EntryForm {
   }
 }
 
-/** Shows what Save changes in an existing key, and warns of invalid JSON. */
+/** Shows what Save changes in an existing key, and warns of a malformed document. Returns the fields of the dialog, or null. */
 async function confirmSave(original, entry) {
-  const {value, contentType} = entry;
-  const error = isJsonType(contentType) && syntaxError(toText(value) ?? '');
-  return (original.isNew && !error) || ask({
-    title: error ? 'Save invalid JSON?' : 'Save these changes?',
+  const key = original.isNew ? entry.key : original.key;
+  const [error, rollout] = await Promise.all([mistakeIn(key, entry), rolloutFields(key)]);
+  return original.isNew && !error && !rollout ? {} : ask({
+    title: error ? `Save invalid ${error.syntax}?` : 'Save these changes?',
     body: html`
-      ${error ? html`<p>The content type is ${contentType}, but the value is not valid JSON:</p><p>${error.message}</p>` : nothing}
-      ${original.isNew ? nothing : diffView(original.key, original, entry)}`,
+      ${error ? html`<p>The value is not valid ${error.syntax}:</p><p>${error.message}</p>` : nothing}
+      ${original.isNew ? nothing : diffView(original.key, original, entry)}
+      ${rollout}`,
     confirm: error ? 'Save anyway' : 'Save changes',
     cancel: 'Keep editing',
     kind: error ? 'destructive' : 'primary',

@@ -17,6 +17,7 @@ import {
 import {maskedValue} from '../ui/secret.js';
 import {download, valueContent, ValueViewer} from '../ui/value.js';
 import {EntryForm} from './entry-form.js';
+import {followSave} from './rollout.js';
 import {transferButtons} from './transfer.js';
 
 function expiryNote(entry) {
@@ -82,8 +83,9 @@ export class EntryPane {
   }
 
   async #save(mine, tag) {
+    let written;
     try {
-      await writeEntry(this.#key, mine, tag, mine.message);
+      written = await writeEntry(this.#key, mine, tag, mine.message);
     } catch (problem) {
       if (problem.code !== 'PRECONDITION_FAILED') {
         throw problem;
@@ -94,7 +96,7 @@ export class EntryPane {
     await this.#entry.reload();
     this.#endEdit();
     this.#page.changed({key: this.#key});
-    notify('Saved.');
+    await followSave(this.#key, written.revision, mine.choices);
   }
 
   async #delete(entry) {

@@ -2,9 +2,10 @@
 
 import {Resource} from '../core/render.js';
 import {writeEntry} from '../core/store.js';
-import {notify, warn} from '../ui/notice.js';
+import {warn} from '../ui/notice.js';
 import {card, loaded, padded} from '../ui/parts.js';
 import {EntryForm} from './entry-form.js';
+import {followSave} from './rollout.js';
 
 export class NewKeyPane {
   #page;
@@ -28,8 +29,9 @@ export class NewKeyPane {
   }
 
   async #create(entry) {
+    let written;
     try {
-      await writeEntry(entry.key, entry, null, entry.message);
+      written = await writeEntry(entry.key, entry, null, entry.message);
     } catch (problem) {
       if (problem.code !== 'PRECONDITION_FAILED') {
         throw problem;
@@ -39,7 +41,7 @@ export class NewKeyPane {
     }
     this.#isClosing = true;
     this.#page.changed({key: entry.key});
-    notify('Saved.');
+    await followSave(entry.key, written.revision, entry.choices);
   }
 
   template() {

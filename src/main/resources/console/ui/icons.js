@@ -22,6 +22,7 @@ const PATHS = {
   format: 'M4 6h16 M9 10h11 M9 14h8 M4 18h16',
   history: 'M4 12a8.5 8.5 0 1 0 2.5-6L4 8.5 M4 4v4.5h4.5 M12.5 8v4.5l3 1.5',
   info: `${RING} M12 11v5 M12 8v.01`,
+  instances: 'M4 4h7v7H4z M13 4h7v7h-7z M4 13h7v7H4z M14 17l2 2l4-5',
   keys: `${circle(8, 15, 4.5)} M11.5 12L20 3.5 M16 7.5l3 3`,
   left: 'M14.5 6l-6 6l6 6',
   live: 'M3 12h4l3-8l4 16l3-8h4',

@@ -5,12 +5,13 @@ import io.varve.model.KeyRanges;
 import io.varve.security.access.AccessEntry;
 import io.varve.security.access.JwtGrant;
 import io.varve.security.access.Principal;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ public final class AccessList {
   private final long maxPrefixBytes;
   private volatile List<JwtGrant> grants = List.of();
   private volatile KeyRanges secrets = KeyRanges.NONE;
+  private volatile List<String> secretPrefixes = List.of();
 
   /** The settings that can change while the service runs. */
   public record Settings(
@@ -81,6 +83,7 @@ public final class AccessList {
                 .toList());
     tokens.replace(table.all());
     grants = parsed;
+    secretPrefixes = found.secretPrefixes;
     return table;
   }
 
@@ -128,17 +131,22 @@ public final class AccessList {
    * Removes each token whose hash, each certificate whose subject, and each member whose name
    * {@code isGone}.
    */
-  void remove(Predicate<String> isGone) {
+  void remove(BiPredicate<String, String> isGone) {
     tokens.replace(
         tokens().stream()
             .filter(
                 token ->
                     !isGone.test(
+                        token.owner().name(),
                         Objects.requireNonNullElse(token.certificateSubject(), token.hex())))
             .toList());
     grants =
         grants.stream()
-            .map(grant -> grant.limitedTo(member -> !isGone.test(member.name()), grant.rights()))
+            .map(
+                grant ->
+                    grant.limitedTo(
+                        member -> !isGone.test(grant.rights().name(), member.name()),
+                        grant.rights()))
             .toList();
   }
 
@@ -153,6 +161,18 @@ public final class AccessList {
     return Stream.concat(
             grantEntries().stream(), ofTokens.sorted(Comparator.comparing(AccessEntry::name)))
         .toList();
+  }
+
+  /**
+   * Returns the entries, and one more entry whose members are the secret prefixes, if there are
+   * any.
+   */
+  List<AccessEntry> auditedEntries() {
+    List<AccessEntry> all = new ArrayList<>(entries());
+    if (!secretPrefixes.isEmpty()) {
+      all.add(new AccessEntry("secret-prefixes", secretPrefixes, Map.of(), null, Set.of()));
+    }
+    return all;
   }
 
   /** Returns the grants, sorted by name. */

@@ -7,14 +7,15 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.config.ConfigDataException;
 import org.springframework.context.SmartLifecycle;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /**
  * Applies the tokens, grants and secret prefixes that are added, changed or removed in the settings
@@ -38,9 +39,11 @@ public final class AccessReloader implements SmartLifecycle {
     record Parsed(AccessList.Settings settings, Runnable check) implements Reading {}
 
     /**
-     * Files that cannot be parsed. {@code isGone} tells whether a word was taken out of their text.
+     * Files that cannot be parsed. {@code isGone} tells, for the name of an entry, whether a word
+     * was taken out of their text.
      */
-    record Unparsable(RuntimeException failure, Predicate<String> isGone) implements Reading {}
+    record Unparsable(RuntimeException failure, BiPredicate<String, String> isGone)
+        implements Reading {}
   }
 
   private final Supplier<Reading> files;
@@ -101,7 +104,7 @@ public final class AccessReloader implements SmartLifecycle {
   @Override
   public synchronized void start() {
     known
-        .entries()
+        .auditedEntries()
         .forEach(entry -> audit.accept(new AccessChange(AccessChange.Kind.LOADED, entry)));
     if (pause != null && reader == null) {
       reader = Thread.ofVirtual().name("varve-token-reload").start(() -> run(pause));
@@ -141,7 +144,7 @@ public final class AccessReloader implements SmartLifecycle {
   }
 
   private void read() {
-    List<AccessEntry> before = known.entries();
+    List<AccessEntry> before = known.auditedEntries();
     try {
       reload(files.get());
       if (!lastError.isEmpty()) {
@@ -153,13 +156,13 @@ public final class AccessReloader implements SmartLifecycle {
         fail(describe(e));
       }
     }
-    AccessChange.between(before, known.entries()).forEach(audit);
+    AccessChange.between(before, known.auditedEntries()).forEach(audit);
   }
 
   private void reload(Reading found) {
     switch (found) {
       case Reading.Parsed(AccessList.Settings settings, Runnable check) -> reload(settings, check);
-      case Reading.Unparsable(RuntimeException failure, Predicate<String> isGone) -> {
+      case Reading.Unparsable(RuntimeException failure, BiPredicate<String, String> isGone) -> {
         known.remove(isGone);
         throw failure;
       }
@@ -214,6 +217,10 @@ public final class AccessReloader implements SmartLifecycle {
   private static String describe(RuntimeException failure) {
     return switch (failure) {
       case SecuritySettingsException refusal -> refusal.getMessage() + " " + refusal.action();
+      case MarkedYAMLException yaml ->
+          "A configuration file has a syntax error or a duplicate key in line "
+              + (yaml.getProblemMark().getLine() + 1)
+              + ". Correct it.";
       case ConfigDataException missing -> String.valueOf(missing.getMessage());
       default ->
           "The configuration files cannot be read ("

@@ -7,8 +7,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -107,8 +109,11 @@ public final class AccessSettingsReader {
     return text.toLowerCase(Locale.ROOT).replaceAll(" ?([,=]) ?", "$1");
   }
 
-  /** Returns whether a file has a word less often than when the file could last be parsed. */
-  private Predicate<String> removedWords() {
+  /**
+   * Returns whether the files, or the lines of an entry, have a word less often than when the files
+   * could last be parsed.
+   */
+  private BiPredicate<String, String> removedWords() {
     StringBuilder before = new StringBuilder();
     StringBuilder now = new StringBuilder();
     parsedTexts.forEach(
@@ -119,11 +124,31 @@ public final class AccessSettingsReader {
             now.append(text).append('\n');
           }
         });
-    return word -> {
-      Pattern whole =
-          Pattern.compile("(?<![\\w.@/-])" + Pattern.quote(normalized(word)) + "(?![\\w.@/:-])");
-      return whole.matcher(now).results().count() < whole.matcher(before).results().count();
-    };
+    return (entry, word) ->
+        count(word, now) < count(word, before)
+            || count(word, linesOf(entry, now)) < count(word, linesOf(entry, before));
+  }
+
+  /**
+   * Returns each line that has the entry's name as a key, with the lines that are indented below
+   * it.
+   */
+  private static String linesOf(String entry, CharSequence text) {
+    return Pattern.compile(
+            "(?m)^([ \\t]*+)(?:\\S*\\.)?[\"'\\[]*"
+                + Pattern.quote(normalized(entry))
+                + "(?![\\w-]).*(?:\\R++\\1[ \\t].*)*+")
+        .matcher(text)
+        .results()
+        .map(MatchResult::group)
+        .collect(Collectors.joining("\n"));
+  }
+
+  private static long count(String word, CharSequence text) {
+    return Pattern.compile("(?<![\\w.@/-])" + Pattern.quote(normalized(word)) + "(?![\\w.@/:-])")
+        .matcher(text)
+        .results()
+        .count();
   }
 
   /** Rereads the files. Arguments, variables and other sources keep their initial values. */

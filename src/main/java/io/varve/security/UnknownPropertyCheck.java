@@ -3,6 +3,8 @@ package io.varve.security;
 import io.varve.config.settings.binding.KnownSettings;
 import io.varve.config.settings.binding.RawSetting;
 import java.util.List;
+import java.util.regex.Pattern;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
@@ -12,15 +14,46 @@ import org.springframework.core.env.ConfigurableEnvironment;
 public final class UnknownPropertyCheck {
   private static final KnownSettings KNOWN = new KnownSettings(List.of(SecurityProperties.class));
 
+  /** The settings that restrict, as they read if their line lacks some indentation. */
+  private static final Pattern MISPLACED =
+      Pattern.compile("(varve\\.)?((write|secret)?prefixes|expiresat)(\\.\\d+)?");
+
   private UnknownPropertyCheck() {}
 
-  /** Throws {@link SecuritySettingsException} for a key that is not known. */
+  /**
+   * Throws {@link SecuritySettingsException} for a key that is not known, or that would be ignored.
+   */
   public static void check(ConfigurableEnvironment environment) {
-    for (RawSetting written : RawSetting.in(environment.getPropertySources())) {
+    List<RawSetting> all = RawSetting.in(environment.getPropertySources());
+    checkPlaces(
+        all.stream()
+            .filter(each -> each.source() instanceof OriginTrackedMapPropertySource)
+            .toList());
+    for (RawSetting written : all) {
       if (written.isAtOrBelow(SecurityProperties.PREFIX) && !KNOWN.contains(written)) {
         throw new SecuritySettingsException(
             KNOWN.describeUnknown(written), "Correct or remove it.");
       }
+    }
+  }
+
+  private static void checkPlaces(List<RawSetting> inFiles) {
+    for (RawSetting written : inFiles) {
+      if (MISPLACED.matcher(String.join(".", written.elements())).matches()) {
+        throw new SecuritySettingsException(
+            "The setting " + written + " is outside varve.security, where it restricts nothing.",
+            "Correct its indentation.");
+      }
+    }
+    if (inFiles.stream()
+            .filter(each -> each.isAtOrBelow("varve.security.secretprefixes"))
+            .map(RawSetting::source)
+            .distinct()
+            .count()
+        > 1) {
+      throw new SecuritySettingsException(
+          "Two documents set varve.security.secret-prefixes, and one list would replace the other.",
+          "Put all secret prefixes into one list.");
     }
   }
 }

@@ -215,6 +215,9 @@ final class SharedAccessIT {
         "    typo: {groups: [new], roles: [write]}",
         "    typo: {group: [new], roles: [writer]}",
         "    typo: {groups: [new, roles: [writer]}",
+        "    other: {{groups: [interns], roles: [reader]}",
+        "prefixes: [pay/]",
+        "---\nvarve.security.secret-prefixes: [other/]",
         "varve.security: {}"
       })
   void mistake_keepsNoRemovedCallerIn(String mistake) throws IOException {

@@ -216,6 +216,9 @@ public final class SignIn {
 
   /** Returns a new token, which has the person's present groups. */
   public Result renew(String refreshToken) {
+    // A stalled provider would use up the refresh token after the timeout, so it must respond to a
+    // discovery first.
+    discovered = null;
     return step(
         provider -> tokens(provider, new RefreshTokenGrant(new RefreshToken(refreshToken)), null));
   }

@@ -19,7 +19,7 @@ import org.springframework.web.servlet.resource.LiteWebJarsResourceResolver;
 @Configuration(proxyBeanMethods = false)
 final class ConsoleResourceConfiguration implements WebMvcConfigurer {
   private static final String LIBRARIES =
-      "/console/lib/{library:lit-html|uplot|diff|codemirror}/**";
+      "/console/lib/{library:lit-html|uplot|diff|codemirror|js-yaml}/**";
 
   @Bean
   static ConsoleAddressLogger consoleAddressLogger(ServerProperties server) {

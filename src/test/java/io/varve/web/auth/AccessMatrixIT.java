@@ -287,6 +287,12 @@ final class AccessMatrixIT {
         Endpoint.of("POST", "/v1/clients", "{\"ttl\":\"PT10M\"}", ALL),
         Endpoint.of("GET", "/v1/admin/audit", "", ADMIN),
         Endpoint.of("GET", "/v1/admin/access", "", ADMIN),
+        Endpoint.of("GET", "/v1/reports", "", DATA),
+        Endpoint.of(
+            "POST",
+            "/v1/reports",
+            "{\"instance\":\"i\",\"prefixes\":[\"a/\"],\"state\":\"APPLIED\",\"revision\":0}",
+            DATA),
         Endpoint.of("GET", "/v1/status", "", WATCH),
         Endpoint.of("POST", "/v1/admin/flush", "", OPERATE),
         Endpoint.of("POST", "/v1/admin/prune", "{\"dryRun\":true}", OPERATE),

@@ -175,6 +175,16 @@ final class LogUploader {
     if (checkedKeys.equals(primary + newest)) {
       return;
     }
+    if (catalog.isEmpty() && !encryption.isOn() && !encryption.allowsUnencrypted()) {
+      // A new store beside an encrypted store has probably lost its keyset together with its disk.
+      for (BackupCatalog other : BackupLocation.catalogs(objects)) {
+        if (!other.checkpoints().isEmpty()) {
+          var _ =
+              objects.keyOf(
+                  other.checkpoints().getLast().path(other.storeId(), BackupCheckpoint.COMPLETE));
+        }
+      }
+    }
     String ofLog =
         catalog.log().isEmpty() ? null : objects.keyOf(catalog.log().getLast().path(storeId));
     String ofCheckpoint =

@@ -221,4 +221,17 @@ final class EncryptedBackupTest {
           .isInstanceOf(IOException.class);
     }
   }
+
+  @Test
+  void newStoreWithoutTheKeyset_writesNoPlainTextBesideAnEncryptedStore() throws IOException {
+    runWith(keyset, false);
+    try (var successor = new BackupFixture(temp.resolve("successor"), source.bucket, clock)) {
+      successor.start();
+      var _ = successor.put("payroll/new", "confidential");
+      successor.upload();
+
+      assertThat(successor.backup().error()).contains("keyset");
+    }
+    assertEncryptedAndRestorable();
+  }
 }

@@ -17,6 +17,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -373,11 +374,23 @@ final class BackupCommands {
     if (name == null) {
       throw usage("Name the file: varve backup new-key KEYSET.");
     }
-    boolean exists = Files.exists(Path.of(name));
-    Path file = exists ? Path.of(name).toRealPath() : Path.of(name).toAbsolutePath();
+    Path named = Path.of(name);
+    Path file = Files.exists(named) ? named.toRealPath() : named.toAbsolutePath();
     requireWritable(file, true);
-    String keyset = context.backupCheck().newKey(exists ? file : null);
-    DurableRename.write(file, keyset);
+    Path lock = Path.of(file + ".lock");
+    try {
+      Files.createFile(lock);
+    } catch (FileAlreadyExistsException _) {
+      throw new CommandException(
+          ExitCode.CONFLICT,
+          "Another command is changing the keyset. If there is none, delete " + lock + ".");
+    }
+    boolean exists = Files.exists(file);
+    try {
+      DurableRename.write(file, context.backupCheck().newKey(exists ? file : null));
+    } finally {
+      Files.delete(lock);
+    }
     context
         .shell()
         .err()

@@ -50,7 +50,8 @@ import picocli.CommandLine.TypeConversionException;
       "'varve COMMAND --help' shows the options of a command.",
       "",
       "Exit codes: 0 success, 1 not found, 2 usage error,",
-      "3 conflict or failed condition, 4 access denied, 5 unavailable."
+      "3 conflict or failed condition, 4 access denied, 5 unavailable,",
+      "6 instances need a restart."
     })
 public final class Cli {
   private static final List<Class<?>> COMMANDS =
@@ -60,6 +61,7 @@ public final class Cli {
           AuthorCommands.class,
           RevertCommands.class,
           TagCommands.class,
+          ApplyCommands.class,
           EraseCommands.class,
           TransferCommands.class,
           LockCommands.class,

@@ -9,6 +9,8 @@ import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
+import io.varve.cli.release.Rollout;
+import io.varve.cli.release.RolloutOptions;
 import io.varve.client.CallerInfo;
 import io.varve.client.Scan;
 import io.varve.client.VarveAdmin;
@@ -19,7 +21,10 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -143,12 +148,36 @@ final class CommandContext implements AutoCloseable {
     return parts.isEmpty() ? List.of(range) : range.reverse() ? parts.reversed() : parts;
   }
 
+  Rollout rollout(Scan scope, RolloutOptions options) {
+    Map<String, @Nullable Object> given = new LinkedHashMap<>();
+    given.put("--url", url == null ? null : url.replaceAll("//[^/]*@", "//"));
+    given.put("--profile", profile);
+    given.put("--token-file", tokenFile);
+    given.put("--cacert", authorities);
+    given.put("--cert", certificate);
+    given.put("--key", privateKey);
+    String words =
+        given.entrySet().stream()
+            .filter(option -> option.getValue() != null)
+            .map(
+                option ->
+                    " %s '%s'"
+                        .formatted(
+                            option.getKey(),
+                            String.valueOf(option.getValue()).replace("'", "'\\''")))
+            .collect(Collectors.joining());
+    return new Rollout(client(), scope, options, shell.err(), words);
+  }
+
   VarveAdmin admin() {
     return client().admin();
   }
 
   /** Returns the message of a failed call, with a remedy if the connection is at fault. */
   String explain(VarveException failure) {
+    if (failure.getCause() instanceof CommandException ofLogin) {
+      return String.valueOf(ofLogin.getMessage());
+    }
     return connection == null
         ? String.valueOf(failure.getMessage())
         : ConnectionFailures.explain(failure, connection);

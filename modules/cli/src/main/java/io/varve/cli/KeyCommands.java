@@ -6,6 +6,9 @@ import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
 import io.varve.cli.output.Secrets;
+import io.varve.cli.release.DocumentSyntax;
+import io.varve.cli.release.Rollout;
+import io.varve.cli.release.RolloutOptions;
 import io.varve.client.ConditionalTransaction;
 import io.varve.client.ConditionalTransactionResult;
 import io.varve.client.ForbiddenException;
@@ -30,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -75,8 +79,10 @@ final class KeyCommands {
   }
 
   @Command(name = "put", description = "Writes a key. Without VALUE, reads standard input.")
-  static void put(
+  static ExitCode put(
       @Mixin CommandContext context,
+      @Mixin RolloutOptions rollout,
+      @Mixin DocumentSyntax.CheckOption syntax,
       @Mixin MessageOption message,
       @Parameters(paramLabel = "KEY") VarveKey key,
       @Parameters(arity = "0..1", paramLabel = "VALUE") @Nullable String text,
@@ -98,7 +104,8 @@ final class KeyCommands {
               names = "--if-revision",
               paramLabel = "N",
               description = "Proceed only if the key was last written at this revision.")
-          @Nullable Long ifRevision) {
+          @Nullable Long ifRevision)
+      throws IOException, InterruptedException {
     if (text != null && file != null) {
       throw new CommandException(ExitCode.USAGE, "Specify VALUE or --file, not both.");
     }
@@ -110,12 +117,28 @@ final class KeyCommands {
     if (ifAbsent) {
       conditions.add(new VarveCondition.Exists(key, false));
     }
-    long revision =
-        conditions.isEmpty()
-            ? message.client(context).put(key, value).revision()
-            : run(message.client(context), conditions, List.of(new VarveOperation.Put(key, value)))
-                .revision();
-    context.printer().one(CommandOutput.of(CommandOutput.object().put("revision", revision)));
+    syntax.check(key.toString(), value);
+    if (file != null) {
+      syntax.check(file.toString(), value);
+    }
+    var put = new VarveOperation.Put(key, value);
+    LongSupplier write =
+        () ->
+            conditions.isEmpty()
+                ? message.client(context).put(key, put.value()).revision()
+                : run(message.client(context), conditions, List.of(put)).revision();
+    if (!rollout.check()) {
+      context
+          .printer()
+          .one(CommandOutput.of(CommandOutput.object().put("revision", write.getAsLong())));
+      return ExitCode.OK;
+    }
+    Rollout.Result result =
+        context
+            .rollout(Scan.key(key), rollout)
+            .run(() -> new Rollout.Change(write.getAsLong(), true));
+    context.printer().one(result.output());
+    return result.exitCode();
   }
 
   @Command(

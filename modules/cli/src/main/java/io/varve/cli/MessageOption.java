@@ -20,4 +20,8 @@ final class MessageOption {
   VarveClient client(CommandContext context) {
     return context.client().withMessage(message);
   }
+
+  @Nullable String text() {
+    return message;
+  }
 }

@@ -12,6 +12,7 @@ import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.DurableRename;
 import io.varve.cli.output.ExitCode;
+import io.varve.cli.release.KeyDirectory;
 import io.varve.client.BulkLoadException;
 import io.varve.client.NodeLimits;
 import io.varve.client.Scan;
@@ -59,13 +60,22 @@ final class TransferCommands {
   @Command(
       name = "export",
       description =
-          "Exports the entries of one revision to a .ndjson or .csv file. Add .gz to"
-              + " the file name to compress the file.")
+          "Exports the entries of one revision to a directory, or to a .ndjson or .csv file. Add"
+              + " .gz to the file name to compress the file.")
   static void exportEntries(
       @Mixin CommandContext context,
       @Mixin AsOfOptions asOf,
-      @Parameters(arity = "0..1", paramLabel = "FILE", description = "Default: standard output.")
-          @Nullable Path file,
+      @Parameters(
+              arity = "0..1",
+              paramLabel = "FILE",
+              description =
+                  "A file, or a directory for varve apply, as in config/ (default: standard"
+                      + " output).")
+          @Nullable String target,
+      @Option(
+              names = "--force",
+              description = "Replace the files of a directory that is not empty.")
+          boolean force,
       @Option(
               names = "--prefix",
               paramLabel = "PREFIX",
@@ -74,6 +84,29 @@ final class TransferCommands {
       @Mixin KeyBoundsOptions bounds,
       @Option(names = "--format", paramLabel = "FORMAT", description = "ndjson or csv.")
           @Nullable EntryFormat chosen)
+      throws IOException {
+    Path file = target == null ? null : Path.of(target);
+    if (target != null && (target.endsWith("/") || Files.isDirectory(Path.of(target)))) {
+      if (prefix == null || chosen != null) {
+        throw new CommandException(
+            ExitCode.USAGE, "An export to a directory needs --prefix, and takes no --format.");
+      }
+      ApplyCommands.export(
+          context,
+          new KeyDirectory(Path.of(target), prefix),
+          RangeCommands.entries(context.client(), asOf, bounds.scan(prefix)),
+          force);
+    } else {
+      exportFile(context, asOf, file, bounds.scan(prefix), chosen);
+    }
+  }
+
+  private static void exportFile(
+      CommandContext context,
+      AsOfOptions asOf,
+      @Nullable Path file,
+      Scan scan,
+      @Nullable EntryFormat chosen)
       throws IOException {
     if (chosen == null && file != null && !file.toString().matches(".*\\.(ndjson|csv)(\\.gz)?")) {
       throw new CommandException(
@@ -85,7 +118,7 @@ final class TransferCommands {
     if (format == EntryFormat.ETCD || format == EntryFormat.CONSUL) {
       throw new CommandException(ExitCode.USAGE, "The format must be ndjson or csv.");
     }
-    Scan scan = bounds.scan(prefix);
+
     try (Stream<VarveEntry> found = RangeCommands.entries(context.client(), asOf, scan)) {
       if (file == null) {
         var _ = write(found.iterator(), format, context.shell().out(), context.shell());

@@ -669,6 +669,11 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     return transport.send(Call.read("/v1/caller")).read(AdminJson::caller);
   }
 
+  /** Returns the reports in which instances say which configuration they have. */
+  public VarveReports reports() {
+    return new VarveReports(transport);
+  }
+
   /**
    * Closes the client. This method aborts all running calls, ends all watches and caches, and
    * closes all connections. Later calls fail without being sent. Any locks and jobs that the client

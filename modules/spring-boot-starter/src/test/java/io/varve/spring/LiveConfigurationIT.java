@@ -299,7 +299,7 @@ final class LiveConfigurationIT {
             List.of("mail/timeout", "secret"),
             "mail.timeout does not bind",
             List.of("first", "secret"),
-            "cannot bind ${first:0} as int",
+            "cannot bind ${first} as int",
             List.of("first", "-1"),
             "IllegalArgumentException",
             List.of("data", "a: 1\nb: [secret"),
@@ -396,7 +396,8 @@ final class LiveConfigurationIT {
   }
 
   @Test
-  void fileBetweenTwoImports_keepsItsPlace(@TempDir Path directory) throws IOException {
+  void storedKeys_outrankTheFileOfAProfile_andItsImportOutranksTheGeneralImport(
+      @TempDir Path directory) throws IOException {
     Files.writeString(
         directory.resolve("shop.properties"),
         "spring.config.import=optional:varve:%scommon/".formatted(root));
@@ -410,10 +411,11 @@ final class LiveConfigurationIT {
         "spring.config.name=shop",
         "spring.config.location=" + directory + "/",
         "spring.profiles.active=prod");
+    put("common/a", "common");
     put("common/b", "common");
     awaitInForce(put("common/c", "common"));
     assertThat(Stream.of("a", "b", "c").map(this::property))
-        .containsExactly("app", "file", "common");
+        .containsExactly("app", "common", "common");
   }
 
   @Test

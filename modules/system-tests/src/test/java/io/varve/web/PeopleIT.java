@@ -144,6 +144,7 @@ final class PeopleIT {
       provider.signIn("ada");
       browser.click("Edit");
       browser.type("edited");
+      renewInTwoCopiesOfTheTab();
       browser.click("Save");
       browser.answer("Save changes");
       browser.awaitText("Saved.");
@@ -265,5 +266,23 @@ final class PeopleIT {
     browser.awaitText("group payments");
     browser.awaitText("No grant names the caller");
     browser.review("access");
+  }
+
+  /** The provider ends a sign-in whose refresh token is used twice. */
+  private void renewInTwoCopiesOfTheTab() {
+    browser.run("window.copy = open(location.href)");
+    for (int i = 0; i < 2; i++) {
+      String old = browser.evaluate("sessionStorage['varve.token']");
+      await()
+          .atMost(ServerProcess.PATIENCE)
+          .untilAsserted(
+              () -> {
+                browser.run("import('./core/session.js').then(session => session.refreshCaller())");
+                assertThat(browser.evaluate("sessionStorage['varve.token']"))
+                    .isNotEqualTo(old)
+                    .isEqualTo(browser.evaluate("copy.sessionStorage['varve.token']"));
+              });
+    }
+    browser.run("copy.close()");
   }
 }

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.exc.StreamReadException;
 
 /** Iterates over the entries to import and counts them, so that an error names the entry. */
 public final class CountingEntryIterator implements Iterator<VarveOperation.Put> {
@@ -51,6 +52,9 @@ public final class CountingEntryIterator implements Iterator<VarveOperation.Put>
       return step.get();
     } catch (CommandException e) { // from the store that is read
       throw e;
+    } catch (StreamReadException _) { // its message may quote a value
+      throw new CommandException(
+          ExitCode.USAGE, "Entry " + (count + 1) + " cannot be read: it is not valid JSON.");
     } catch (RuntimeException e) {
       throw new CommandException(
           ExitCode.USAGE, "Entry " + (count + 1) + " cannot be read: " + e.getMessage());

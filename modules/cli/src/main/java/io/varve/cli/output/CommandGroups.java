@@ -13,6 +13,7 @@ public final class CommandGroups {
   private static final List<Map.Entry<String, String>> GROUPS =
       List.of(
           Map.entry("Read and write keys", "get put del ls scan watch txn import export"),
+          Map.entry("Release configuration", "apply instances"),
           Map.entry("See and undo changes", "log show blame history diff revert tag tags"),
           Map.entry("Use locks and queues", "lock elect locks queue queues"),
           Map.entry("Sign in and manage access", "login logout whoami access new-token"),

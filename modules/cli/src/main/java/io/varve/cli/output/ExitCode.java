@@ -12,7 +12,9 @@ public enum ExitCode {
   USAGE(2),
   CONFLICT(3),
   REFUSED(4),
-  UNAVAILABLE(5);
+  UNAVAILABLE(5),
+  /** A change is committed, and some instances apply it only after a restart. */
+  RESTART(6);
 
   public final int code;
 

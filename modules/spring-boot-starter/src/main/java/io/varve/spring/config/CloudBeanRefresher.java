@@ -1,8 +1,14 @@
 package io.varve.spring.config;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
@@ -18,6 +24,8 @@ import org.springframework.core.Ordered;
  */
 final class CloudBeanRefresher
     implements BeanRefresher, ApplicationListener<EnvironmentChangeEvent>, Ordered {
+  private static final Duration MAX_WAIT = Duration.ofSeconds(2);
+
   private final ConfigurableApplicationContext context;
   private final ContextRefresher other;
   private final RefreshScope scope;
@@ -62,8 +70,31 @@ final class CloudBeanRefresher
 
   @Override
   public void refresh(Set<String> changed) {
-    context.publishEvent(new OwnEvent(context, changed));
-    scope.refreshAll();
+    runDetached(() -> context.publishEvent(new OwnEvent(context, changed)));
+    runDetached(scope::refreshAll);
+  }
+
+  /**
+   * Waits only briefly, so that the application cannot hold up the next change. The scope forgets
+   * its beans at once, and then waits for their running calls before it destroys them.
+   */
+  private static void runDetached(Runnable work) {
+    var task = new FutureTask<>(work, true);
+    var thread = new Thread(task, "varve-refresh");
+    thread.setDaemon(true);
+    thread.start();
+    try {
+      task.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e.getCause());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (TimeoutException e) {
+      LogFactory.getLog(LiveConfiguration.class)
+          .info(
+              "A listener or a call of a refresh-scoped bean is still running, and is not waited"
+                  + " for.");
+    }
   }
 
   @Override

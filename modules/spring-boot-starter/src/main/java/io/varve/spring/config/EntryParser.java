@@ -29,7 +29,7 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
  * ends in {@code .yml}, {@code .yaml} or {@code .properties}. Every other entry becomes a single
  * property.
  */
-record EntryParser(String prefix, ActivationContext activation) {
+record EntryParser(String prefix, List<String> profiles) {
   /**
    * The key under which Spring Cloud Consul keeps a document. The name of this key does not reveal
    * the format of the document.
@@ -39,6 +39,9 @@ record EntryParser(String prefix, ActivationContext activation) {
   private static final Pattern DOCUMENT =
       Pattern.compile("data|(?:application-([^/]+)|[^/]+)\\.(?:ya?ml|properties)");
   private static final Pattern ASSIGNMENT = Pattern.compile("[^:=]+=.*");
+
+  /** A document, or the single keys. Spring Boot decides whether a document is active. */
+  record Document(PropertySource<?> source, boolean isOfProfile) {}
 
   private record KeyOrigin(String key) implements Origin {
     @Override
@@ -51,10 +54,10 @@ record EntryParser(String prefix, ActivationContext activation) {
    * Returns the general documents, then the profile-specific documents, and then the single keys. A
    * later source overrides an earlier source.
    */
-  List<PropertySource<?>> parse(List<VarveEntry> entries) throws InvalidConfigurationException {
-    List<PropertySource<?>> sources = new ArrayList<>();
-    Map<String, List<PropertySource<?>>> byProfile = new LinkedHashMap<>();
-    activation.profiles().forEach(profile -> byProfile.put(profile, new ArrayList<>()));
+  List<Document> parse(List<VarveEntry> entries) throws InvalidConfigurationException {
+    List<Document> sources = new ArrayList<>();
+    Map<String, List<Document>> byProfile = new LinkedHashMap<>();
+    profiles.forEach(profile -> byProfile.put(profile, new ArrayList<>()));
     Map<String, Object> single = new LinkedHashMap<>();
     for (VarveEntry entry : entries) {
       String key = text(entry, entry.key()::text);
@@ -63,17 +66,30 @@ record EntryParser(String prefix, ActivationContext activation) {
       if (document.matches()) {
         var target = document.group(1) == null ? sources : byProfile.get(document.group(1));
         if (target != null) {
-          target.addAll(documents(key, text(entry, entry::text)));
+          documents(key, text(entry, entry::text))
+              .forEach(each -> target.add(new Document(each, document.group(1) != null)));
         }
       } else if (!key.endsWith("/")) { // Consul has such a key for each folder
         single.put(
             name.replace('/', '.'),
-            OriginTrackedValue.of(text(entry, entry::text), new KeyOrigin(key)));
+            OriginTrackedValue.of(
+                withoutFinalNewline(text(entry, entry::text)), new KeyOrigin(key)));
       }
     }
     byProfile.values().forEach(sources::addAll);
-    sources.add(new OriginTrackedMapPropertySource(prefix, single, true));
+    sources.add(
+        new Document(
+            new OriginTrackedMapPropertySource(ImportLocation.SCHEME + prefix, single, true),
+            false));
     return sources;
+  }
+
+  /**
+   * A file ends its only line with a line break, which Spring Boot's {@code configtree:} also
+   * removes.
+   */
+  private static String withoutFinalNewline(String value) {
+    return value.replaceFirst("\\A([^\\r\\n]*)\\r?\\n\\z", "$1");
   }
 
   private static String text(VarveEntry entry, Supplier<String> part)
@@ -90,17 +106,8 @@ record EntryParser(String prefix, ActivationContext activation) {
       throws InvalidConfigurationException {
     boolean isProperties =
         key.equals(prefix + DATA) ? beginsWithAnAssignment(text) : key.endsWith(".properties");
-    List<PropertySource<?>> active = new ArrayList<>();
     try {
-      for (PropertySource<?> document :
-          isProperties ? loadProperties(key, text) : loadYaml(key, text)) {
-        if (activation.includes(document)) {
-          Map<String, Object> properties =
-              new LinkedHashMap<>(((MapPropertySource) document).getSource());
-          properties.keySet().removeIf(name -> name.startsWith(ActivationContext.PREFIX));
-          active.add(new OriginTrackedMapPropertySource(document.getName(), properties, true));
-        }
-      }
+      return isProperties ? loadProperties(key, text) : loadYaml(key, text);
     } catch (IOException | RuntimeException e) {
       // The message of a parser quotes the document, which may hold a secret.
       String place =
@@ -115,7 +122,6 @@ record EntryParser(String prefix, ActivationContext activation) {
               + place
               + ".");
     }
-    return active;
   }
 
   private static boolean beginsWithAnAssignment(String text) {
@@ -138,13 +144,14 @@ record EntryParser(String prefix, ActivationContext activation) {
                 c ->
                     c < 0x80 ? Character.toString(c) : "\\u" + HexFormat.of().toHexDigits((char) c))
             .collect(Collectors.joining());
-    return new PropertiesPropertySourceLoader().load(key, resource(key, ascii));
+    return new PropertiesPropertySourceLoader()
+        .load(ImportLocation.SCHEME + key, resource(key, ascii));
   }
 
   private static List<PropertySource<?>> loadYaml(String key, String text)
       throws IOException, InvalidConfigurationException {
     List<PropertySource<?>> documents =
-        new YamlPropertySourceLoader().load(key, resource(key, text));
+        new YamlPropertySourceLoader().load(ImportLocation.SCHEME + key, resource(key, text));
     for (PropertySource<?> document : documents) {
       // Spring uses the property name "document" if the top level is a scalar or a list.
       if (Arrays.stream(((MapPropertySource) document).getPropertyNames())

@@ -11,7 +11,7 @@ import org.springframework.core.env.PropertySource;
  * step. Spring Boot still binds the layers as separate sources, so a list in an upper layer
  * completely replaces the same list in a lower layer.
  */
-class LayeredPropertySource extends CompositePropertySource {
+final class LayeredPropertySource extends CompositePropertySource {
   private final ConfigurableEnvironment layers = new AbstractEnvironment() {};
 
   /** Creates the source. An earlier element of {@code sources} overrides a later element. */
@@ -28,7 +28,7 @@ class LayeredPropertySource extends CompositePropertySource {
    * source whose underlying source is an environment.
    */
   @Override
-  public final Object getSource() {
+  public Object getSource() {
     return layers;
   }
 }

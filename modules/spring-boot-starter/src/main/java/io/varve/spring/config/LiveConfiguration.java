@@ -1,94 +1,90 @@
 package io.varve.spring.config;
 
+import io.varve.client.Report;
+import io.varve.client.Report.State;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
-import io.varve.spring.VarveStartupException;
+import io.varve.spring.VarveClientCustomizer;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Keeps the imported properties of a running application up to date. Thread-safe.
- *
- * <p>A single immutable property source holds all imports, and each change replaces that source as
- * a whole. The environment therefore never shows part of a commit, even if the commit spans several
- * imports. The property sources of the individual imports remain in the environment as empty
- * markers of their positions. See ADR 43.
+ * Keeps one rule: after a change, the running application has what a new instance would have.
+ * Otherwise it rejects the change, or names what needs a restart. See ADR 54. Thread-safe.
  */
 final class LiveConfiguration implements SmartLifecycle {
   private static final Log log = LogFactory.getLog(LiveConfiguration.class);
-  private static final String SOURCE_NAME = "varve";
   private static final int MAX_LOGGED_NAMES = 10;
 
-  private final ConfigurableEnvironment environment;
+  private final ConfigurableApplicationContext context;
+  private final StartListener.Start start;
   private final BeanRefresher refresher;
-  private final PropertySourceSwap swap;
+  private final SourceWrapper wrapper;
   private final boolean isWatching;
-  private final List<VarveConfigDataResource> imports;
 
-  /** The properties that are in effect. This field changes only while no other refresh can run. */
-  private volatile Map<VarveConfigDataResource, List<PropertySource<?>>> layers;
+  // These four fields are used only while no other refresh can run.
+  private @Nullable PropertySourceSwap swap;
+  private EnvironmentLoader.Loaded inForce;
+  private List<PropertySource<?>> installed = List.of();
 
-  /**
-   * The entries that were last accepted or rejected. They are kept so that the same entries are not
-   * processed twice.
-   */
-  private volatile Map<String, List<VarveEntry>> examined = Map.of();
+  /** The entries that were last accepted or rejected, so that they are not processed twice. */
+  private Map<String, List<VarveEntry>> examined = Map.of();
 
-  private volatile Status status;
+  private volatile Report status;
   private volatile @Nullable ConfigurationWatcher watcher;
+  private volatile @Nullable Reporter reporter;
   private volatile boolean isRunning;
 
-  /**
-   * Describes the configuration that is in effect.
-   *
-   * @param revision the revision of that configuration; null if Varve has not been reached yet
-   * @param rejection the reason why the newest configuration is not in effect; null if the newest
-   *     configuration is in effect
-   */
-  record Status(@Nullable Long revision, @Nullable Rejection rejection) {}
-
-  /** A configuration that the application cannot use. */
-  record Rejection(long revision, String reason) {}
+  /** Does to a new property source what a library does to each source at the start. */
+  interface SourceWrapper extends UnaryOperator<PropertySource<?>> {}
 
   LiveConfiguration(
-      ConfigurableApplicationContext context, BeanRefresher refresher, boolean isWatching) {
-    this.environment = context.getEnvironment();
+      ConfigurableApplicationContext context,
+      BeanRefresher refresher,
+      SourceWrapper wrapper,
+      boolean isWatching) {
+    this.context = context;
     this.refresher = refresher;
-    this.swap = new PropertySourceSwap(context, refresher);
+    this.wrapper = wrapper;
     this.isWatching = isWatching;
-    List<ImportedPropertySource> imported = ImportedPropertySource.allOf(environment);
-    imports = imported.stream().map(ImportedPropertySource::resource).toList();
-    layers =
-        imported.stream()
-            .collect(
-                Collectors.toMap(
-                    ImportedPropertySource::resource,
-                    source -> List.copyOf(source.getPropertySources())));
-    status = new Status(imported.get(0).revision(), null);
-    if (imports.stream().map(VarveConfigDataResource::urls).distinct().count() > 1) {
-      throw new VarveStartupException(
-          "The imports "
-              + imports
-              + " name different servers. Set varve.client.url once for all of them.",
-          null);
+    start = context.getBean(StartListener.BEAN_NAME, StartListener.Start.class);
+    inForce = start.choice().loaded();
+    LoadingPass pass = inForce.pass();
+    String rejection = start.choice().rejection();
+    boolean hasFailed = rejection != null && rejection.startsWith(Fallback.FAILED_START);
+    // Any other rejection is examined again, with the beans at hand.
+    if (pass.revision() != null && (rejection == null || hasFailed)) {
+      examined = pass.stored().present();
     }
+    status =
+        new Report(
+            Reporter.newInstanceName(inForce.environment()),
+            List.copyOf(pass.followedPrefixes()),
+            rejection == null ? State.APPLIED : State.REJECTED,
+            pass.revision() == null ? 0 : pass.stored().revision(),
+            pass.revision(),
+            rejection == null
+                ? shadowed(inForce.environment())
+                : "Runs on the fallback tag. " + rejection);
   }
 
-  Status status() {
+  Report status() {
     return status;
   }
 
@@ -102,112 +98,177 @@ final class LiveConfiguration implements SmartLifecycle {
 
   @Override
   public void start() {
-    refresher.exclusively(this::takeOverImports);
+    refresher.exclusively(
+        () -> {
+          swap = swap == null ? new PropertySourceSwap(context, refresher, start.reads()) : swap;
+          installed = Environments.sourcesOf(context.getEnvironment());
+        });
     refresher.onOtherRefresh(() -> refresher.exclusively(this::joinOtherRefresh));
     if (isWatching) {
-      VarveClient client = imports.get(0).connect();
-      ConfigurationWatcher started = new ConfigurationWatcher(client, () -> reload(client));
-      watcher = started;
-      started.start();
+      VarveClient client = connect();
+      var reporting = new Reporter(client.reports(), this::status);
+      var watching =
+          new ConfigurationWatcher(
+              client,
+              () -> {
+                reload(client);
+                reporting.changed();
+                return Set.copyOf(status.prefixes());
+              });
+      reporter = reporting;
+      watcher = watching;
+      reporting.start();
+      watching.start();
     }
     isRunning = true;
   }
 
-  private void takeOverImports() {
-    MutablePropertySources sources = environment.getPropertySources();
-    if (sources.contains(SOURCE_NAME)) {
-      sources.replace(SOURCE_NAME, combine(layers));
-    } else {
-      sources.addBefore(ImportedPropertySource.empty(imports.get(0)).getName(), combine(layers));
-    }
-    for (VarveConfigDataResource resource : imports) {
-      ImportedPropertySource marker = ImportedPropertySource.empty(resource);
-      sources.replace(marker.getName(), marker);
-    }
+  /** Returns a client with the application's credentials, which may be renewed by a customizer. */
+  private VarveClient connect() {
+    VarveClient.Builder client = start.choice().loaded().pass().stored().connection();
+    context
+        .getBeanProvider(VarveClientCustomizer.class)
+        .orderedStream()
+        .forEach(customizer -> customizer.customize(client));
+    return client.build();
   }
 
   /**
-   * Handles a refresh by Spring Cloud, which has imported the keys again without validating them.
-   * This method discards that import, and reloads the keys with validation.
+   * Handles a refresh by Spring Cloud, which has loaded without any check. Takes back what it has
+   * loaded, and loads with the checks.
    */
   private void joinOtherRefresh() {
-    takeOverImports();
+    List<PropertySource<?>> restored = new ArrayList<>();
+    for (PropertySource<?> source : Environments.sourcesOf(context.getEnvironment())) {
+      if (installed.contains(source)
+          && inForce.environment().getPropertySources().contains(source.getName())) {
+        restored.add(installed.get(installed.indexOf(source)));
+      } else if (!source.getName().startsWith(ImportLocation.SCHEME)
+          && !source.getName().equals(EffectiveProperties.DECRYPTED)) {
+        restored.add(source);
+      }
+    }
+    Environments.install(context.getEnvironment(), restored);
     examined = Map.of();
-    try (VarveClient client = imports.get(0).connect()) {
-      Set<String> unused = reload(client);
+    try (VarveClient client = connect()) {
+      reload(client);
     } catch (VarveException e) {
       log.warn("Cannot reload the configuration from Varve. " + e.problem());
     }
   }
 
   /**
-   * Combines all imports into one property source. The result includes any sources that lie between
-   * the imports, such as the file of a profile, so that the order of precedence is preserved.
-   */
-  private PropertySource<?> combine(
-      Map<VarveConfigDataResource, List<PropertySource<?>>> byImport) {
-    List<PropertySource<?>> combined = new ArrayList<>();
-    int seen = 0;
-    for (PropertySource<?> source : environment.getPropertySources()) {
-      if (source instanceof ImportedPropertySource marker
-          && byImport.containsKey(marker.resource())) {
-        combined.addAll(byImport.get(marker.resource()));
-        seen++;
-      } else if (seen > 0 && seen < imports.size()) {
-        combined.add(source);
-      }
-    }
-    return new LayeredPropertySource(SOURCE_NAME, combined);
-  }
-
-  /**
    * Reads and applies the configuration while no other refresh can run, so that an older state
    * never replaces a newer state.
    */
-  private Set<String> reload(VarveClient client) {
-    Set<String> prefixes = new HashSet<>();
+  private void reload(VarveClient client) {
     refresher.exclusively(
         () -> {
-          StoredConfiguration stored = StoredConfiguration.read(client, imports);
-          prefixes.addAll(stored.entriesByPrefix().keySet());
-          apply(stored);
+          StoredConfiguration stored = inForce.pass().stored().next(client);
+          try (stored) {
+            status.prefixes().forEach(prefix -> stored.read(prefix, true));
+            if (!examined.isEmpty() && stored.present().equals(examined)) {
+              boolean isInForce = Objects.equals(status.appliedRevision(), status.revision());
+              setStatus(stored, status.state(), isInForce, status.reason());
+            } else {
+              apply(load(stored));
+            }
+          } catch (InvalidConfigurationException e) {
+            log.error(
+                "The configuration of revision %s is rejected, and the last good configuration stays in force. %s Correct or revert the change. This logger has details at level DEBUG."
+                    .formatted(stored.revision(), e.reason()));
+            setStatus(stored, State.REJECTED, false, e.reason());
+          }
+          examined = stored.present();
         });
-    return prefixes;
   }
 
-  private void apply(StoredConfiguration stored) {
-    if (stored.entriesByPrefix().equals(examined)) {
+  private EnvironmentLoader.Loaded load(StoredConfiguration stored)
+      throws InvalidConfigurationException {
+    try (stored) {
+      return start.loader().load(LoadingPass.Purpose.CHANGE, stored);
+    } catch (RuntimeException e) {
+      throw InvalidConfigurationException.ofLoading(e);
+    }
+  }
+
+  private void apply(EnvironmentLoader.Loaded next) throws InvalidConfigurationException {
+    PropertySourceSwap sources = Objects.requireNonNull(swap);
+    StoredConfiguration stored = next.pass().stored();
+    stored
+        .present()
+        .keySet()
+        .retainAll(
+            Stream.of(inForce, next)
+                .flatMap(each -> each.pass().followedPrefixes().stream())
+                .toList());
+    ConfigurationChange change =
+        sources.check(
+            start
+                .loader()
+                .merge(Environments.sourcesOf(context.getEnvironment()), inForce, next, wrapper));
+    // The beans of one profile must not get the properties of another.
+    if (!Environments.profilesOf(next.environment())
+        .equals(Environments.profilesOf(inForce.environment()))) {
+      needRestart(stored, false, "the active profiles");
       return;
     }
-    try {
-      Map<VarveConfigDataResource, List<PropertySource<?>>> next = new HashMap<>();
-      for (VarveConfigDataResource resource : imports) {
-        next.put(resource, stored.propertySources(resource));
-      }
-      Set<String> changed = swap.swap(combine(next));
-      layers = next;
-      if (!changed.isEmpty() || status.rejection() != null) {
-        log.info(
-            "The configuration of revision "
-                + stored.revision()
-                + " is in force. Changed: "
-                + abbreviate(changed)
-                + ".");
-      }
-      status = new Status(stored.revision(), null);
-    } catch (InvalidConfigurationException e) {
-      log.error(
+    sources.apply(change);
+    inForce = next;
+    installed = Environments.sourcesOf(change.after());
+    if (!change.names().isEmpty() || status.state() != State.APPLIED) {
+      log.info(
           "The configuration of revision "
               + stored.revision()
-              + " is rejected, and the last good configuration stays in force. "
-              + e.reason()
-              + " Correct or revert the change before this application restarts.");
-      status = new Status(status.revision(), new Rejection(stored.revision(), e.reason()));
+              + " is in force. Changed: "
+              + abbreviate(change.names())
+              + ".");
     }
-    examined = stored.entriesByPrefix();
+    Set<String> stale = sources.needingRestart();
+    String shadowed = shadowed(change.after());
+    if (stale.isEmpty()) {
+      setStatus(stored, State.APPLIED, true, shadowed);
+    } else {
+      needRestart(stored, true, abbreviate(stale));
+    }
   }
 
-  private static String abbreviate(Set<String> names) {
+  private void needRestart(StoredConfiguration stored, boolean isInForce, String what) {
+    log.warn(
+        "The application keeps old values of "
+            + what
+            + " until a restart. To follow changes, a bean needs setters or @RefreshScope.");
+    setStatus(stored, State.RESTART, isInForce, "Only a restart applies " + what + ".");
+  }
+
+  private static @Nullable String shadowed(ConfigurableEnvironment environment) {
+    List<String> names = new EffectiveProperties(environment).shadowed();
+    if (names.isEmpty()) {
+      return null;
+    }
+    String warning =
+        "Shadowed by a variable, an argument or an external file: " + abbreviate(names) + ".";
+    log.warn("Some properties in Varve have no effect. " + warning);
+    return warning;
+  }
+
+  private void setStatus(
+      StoredConfiguration stored, State state, boolean isInForce, @Nullable String reason) {
+    Long applied =
+        isInForce && !stored.present().isEmpty()
+            ? Long.valueOf(stored.revision())
+            : status.appliedRevision();
+    status =
+        new Report(
+            status.instance(),
+            List.copyOf(stored.present().keySet()),
+            state,
+            stored.revision(),
+            applied,
+            reason);
+  }
+
+  private static String abbreviate(Collection<String> names) {
     String first = names.stream().limit(MAX_LOGGED_NAMES).collect(Collectors.joining(", "));
     if (names.isEmpty()) {
       return "nothing";
@@ -220,11 +281,10 @@ final class LiveConfiguration implements SmartLifecycle {
   @Override
   public void stop() {
     isRunning = false;
-    ConfigurationWatcher current = watcher;
+    Optional.ofNullable(reporter).ifPresent(Reporter::close);
+    Optional.ofNullable(watcher).ifPresent(ConfigurationWatcher::close);
+    reporter = null;
     watcher = null;
-    if (current != null) {
-      current.close();
-    }
   }
 
   @Override

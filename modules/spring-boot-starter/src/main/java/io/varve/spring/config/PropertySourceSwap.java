@@ -1,85 +1,93 @@
 package io.varve.spring.config;
 
+import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.BeanCreationException;
-import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.NestedExceptionUtils;
-import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Replaces a property source of a running application, unless the application's beans cannot accept
- * the new values.
+ * Replaces the property sources of a running application, unless its beans cannot accept the new
+ * values, and knows what the application still has from its start. The caller must ensure that no
+ * other refresh runs.
  */
 final class PropertySourceSwap {
   private static final Log log = LogFactory.getLog(LiveConfiguration.class);
 
-  private final ConfigurableApplicationContext context;
-  private final BeanRefresher refresher;
-  private final PropertiesBinder binder;
-  private final PropertiesRebinder rebinder;
+  /** Spring Boot uses its own properties once, even where their classes have setters. */
+  private static final Pattern OF_SPRING_BOOT =
+      Pattern.compile("(spring|server|management|logging(?!\\.level\\b)|debug$|trace$)(\\..*)?");
 
-  PropertySourceSwap(ConfigurableApplicationContext context, BeanRefresher refresher) {
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:}$]+)");
+
+  private final ConfigurableApplicationContext context;
+  private final ConfigurableListableBeanFactory beans;
+  private final BeanRefresher refresher;
+  private final BeanCheck check;
+  private final PropertiesRebinder rebinder;
+  private final ConfigurableEnvironment atStart;
+  private final Set<ConfigurationPropertyName> readAtStart;
+
+  /** The properties that a bean could not take back. */
+  private final Set<ConfigurationPropertyName> stuck = new HashSet<>();
+
+  PropertySourceSwap(
+      ConfigurableApplicationContext context, BeanRefresher refresher, StartupReads reads) {
     this.context = context;
+    this.beans = context.getBeanFactory();
     this.refresher = refresher;
-    this.binder = new PropertiesBinder(context);
-    this.rebinder = new PropertiesRebinder(context, binder);
+    this.check = new BeanCheck(beans, new PropertiesBinder(context));
+    this.rebinder = new PropertiesRebinder(context, check.binder());
+    this.readAtStart = reads.finish(context.getEnvironment());
+    this.atStart = Environments.copy(context.getEnvironment());
   }
 
-  /**
-   * Replaces the property source that has the same name as {@code next}, and refreshes the beans.
-   * The caller must ensure that no other refresh runs.
-   *
-   * @return the names of the properties that have changed
-   * @throws InvalidConfigurationException if the new values are rejected, in which case the
-   *     previous source stays in effect
-   */
-  Set<String> swap(PropertySource<?> next) throws InvalidConfigurationException {
-    MutablePropertySources sources = context.getEnvironment().getPropertySources();
-    ConfigurationChange change = ConfigurationChange.of(context.getEnvironment(), next);
+  /** Returns the change that these sources would make, if it would not stop a start. */
+  ConfigurationChange check(List<PropertySource<?>> sources) throws InvalidConfigurationException {
+    var change =
+        ConfigurationChange.of(
+            Environments.copy(context.getEnvironment()),
+            Environments.copy(context.getEnvironment(), sources));
+    if (!change.names().isEmpty()) {
+      check.check(change);
+    }
+    return change;
+  }
+
+  /** Applies a checked change. If a bean refuses the change, the previous sources are put back. */
+  void apply(ConfigurationChange change) throws InvalidConfigurationException {
     if (change.names().isEmpty()) {
-      sources.replace(next.getName(), next);
-      return change.names();
+      Environments.install(context.getEnvironment(), Environments.sourcesOf(change.after()));
+      return;
     }
     // If another thread created a refresh-scoped bean during the swap, the bean could read a mix of
     // old and new values. This thread therefore creates all such beans before the swap, and again
     // after the swap.
     List<String> scoped = refresher.scopedBeans().stream().filter(this::tryCreate).toList();
-    List<ConfigurationPropertiesBean> affected = affectedBy(change);
-    for (ConfigurationPropertiesBean bean : affected) {
-      binder.check(bean, change);
-    }
-    for (String name : scoped) {
-      binder.checkValues(name, change);
-    }
-    Runnable setLogLevels = checkLogLevels(change);
-    PropertySource<?> previous = Objects.requireNonNull(sources.get(next.getName()));
     try {
-      install(next, change, affected);
+      install(change);
       scoped.forEach(context::getBean);
     } catch (RuntimeException e) {
-      undo(previous, change, affected);
-      throw new InvalidConfigurationException(explain(e));
+      undo(change);
+      throw InvalidConfigurationException.of(
+          e instanceof BeanCreationException creation
+              ? "The bean " + creation.getBeanName()
+              : "A bean",
+          e);
     }
-    setLogLevels.run();
-    affected.stream()
-        .filter(bean -> isSingleton(bean) && !rebinder.canRebind(bean))
-        .forEach(PropertySourceSwap::warnOfOldValues);
-    return change.names();
-  }
-
-  /** Validates the new log levels, and returns the action that applies them. */
-  private Runnable checkLogLevels(ConfigurationChange change) throws InvalidConfigurationException {
-    LogLevels before = LogLevels.of(change.before());
-    LogLevels after = LogLevels.of(change.after());
-    return () -> after.apply(before, context);
+    LogLevels.of(change.after()).apply(LogLevels.of(change.before()), context);
   }
 
   private boolean tryCreate(String beanName) {
@@ -91,67 +99,72 @@ final class PropertySourceSwap {
     }
   }
 
-  private List<ConfigurationPropertiesBean> affectedBy(ConfigurationChange change) {
-    return ConfigurationPropertiesBean.getAll(context).values().stream()
-        .filter(bean -> !context.containsBean(ScopedProxyUtils.getTargetBeanName(bean.getName())))
-        .filter(bean -> change.touches(bean.getAnnotation().prefix()))
-        .toList();
-  }
-
-  private void install(
-      PropertySource<?> source,
-      ConfigurationChange change,
-      List<ConfigurationPropertiesBean> affected) {
-    context.getEnvironment().getPropertySources().replace(source.getName(), source);
-    affected.stream()
-        .filter(bean -> isSingleton(bean) && rebinder.canRebind(bean))
-        .forEach(bean -> rebinder.rebind(bean, change));
+  private void install(ConfigurationChange change) {
+    Environments.install(context.getEnvironment(), Environments.sourcesOf(change.after()));
+    for (PropertiesBean bean : singletonsAffectedBy(change)) {
+      if (rebinder.canRebind(bean)) {
+        change.below(bean.prefix()).forEach(stuck::remove);
+        stuck.addAll(rebinder.rebind(bean, change));
+      }
+    }
     refresher.refresh(change.names());
   }
 
-  private void undo(
-      PropertySource<?> previous,
-      ConfigurationChange change,
-      List<ConfigurationPropertiesBean> affected) {
+  private void undo(ConfigurationChange change) {
     try {
-      install(previous, change.reversed(), affected);
+      install(change.reversed());
     } catch (RuntimeException e) {
+      stuck.addAll(change.below(""));
       log.error(
-          "The last good properties were restored, but beans may keep the rejected"
-              + " values until a restart. "
-              + explain(e));
+          "The last good properties were restored, but beans may keep the rejected values until a"
+              + " restart. "
+              + InvalidConfigurationException.of("A bean", e).reason());
     }
   }
 
-  private boolean isSingleton(ConfigurationPropertiesBean bean) {
-    return context.isSingleton(bean.getName());
-  }
-
-  private static void warnOfOldValues(ConfigurationPropertiesBean bean) {
-    log.warn(
-        "The properties "
-            + bean.getAnnotation().prefix()
-            + " have changed, but the bean "
-            + bean.getName()
-            + " keeps its values until a restart. To follow changes, a bean needs setters or"
-            + " @RefreshScope.");
+  private List<PropertiesBean> singletonsAffectedBy(ConfigurationChange change) {
+    return PropertiesBean.affectedBy(change, beans).stream()
+        .filter(bean -> beans.containsSingleton(bean.name()))
+        .toList();
   }
 
   /**
-   * Describes a failure without quoting its message, because the message may contain a secret
-   * value.
+   * Returns the properties for which a part of the application may have another value than a new
+   * start would give it.
    */
-  private static String explain(RuntimeException failure) {
-    log.debug("A bean has refused the configuration.", failure);
-    String who =
-        failure instanceof BeanCreationException creation
-            ? "The bean " + creation.getBeanName()
-            : "A bean";
-    return who
-        + " has failed with "
-        + NestedExceptionUtils.getMostSpecificCause(failure).getClass().getName()
-        + ". The logger "
-        + LiveConfiguration.class.getName()
-        + " logs the details at level DEBUG.";
+  Set<String> needingRestart() {
+    var sinceStart = ConfigurationChange.of(atStart, Environments.copy(context.getEnvironment()));
+    Set<ConfigurationPropertyName> names = new HashSet<>(stuck);
+    Set<ConfigurationPropertyName> injected = injectedIntoSingletons();
+    sinceStart.below("").stream()
+        .filter(
+            name ->
+                readAtStart.contains(name)
+                    || injected.contains(name)
+                    || OF_SPRING_BOOT.matcher(name.toString()).matches())
+        .forEach(names::add);
+    for (PropertiesBean bean : singletonsAffectedBy(sinceStart)) {
+      if (!rebinder.canRebind(bean) || bean.hasLifecycle() || isOfLibrary(bean)) {
+        names.addAll(sinceStart.below(bean.prefix()));
+      }
+    }
+    return names.stream().map(Object::toString).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Includes the lazy beans that were created after the start. */
+  private Set<ConfigurationPropertyName> injectedIntoSingletons() {
+    return Stream.of(beans.getBeanDefinitionNames())
+        .filter(beans::containsSingleton)
+        .flatMap(name -> check.valuesOf(name).stream())
+        .flatMap(target -> PLACEHOLDER.matcher(BeanCheck.textOf(target)).results())
+        .map(found -> EffectiveProperties.nameOf(found.group(1)))
+        .collect(Collectors.toSet());
+  }
+
+  /** A library builds its objects from its properties once. */
+  private boolean isOfLibrary(PropertiesBean bean) {
+    return AutoConfigurationPackages.has(beans)
+        && AutoConfigurationPackages.get(beans).stream()
+            .noneMatch(bean.type().getName()::startsWith);
   }
 }

@@ -2,8 +2,6 @@ package io.varve.spring.config;
 
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
-import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.PriorityOrdered;
@@ -23,9 +21,9 @@ final class RefreshScopePostProcessor implements BeanPostProcessor, PriorityOrde
 
   @Override
   public Object postProcessBeforeInitialization(Object instance, String name) {
-    ConfigurationPropertiesBean bean =
-        isRefreshScoped(name) ? ConfigurationPropertiesBean.get(context, instance, name) : null;
-    if (bean != null && bean.asBindTarget().getBindMethod() != BindMethod.VALUE_OBJECT) {
+    PropertiesBean bean =
+        isRefreshScoped(name) ? PropertiesBean.of(context.getBeanFactory(), name) : null;
+    if (bean != null && !bean.isValueObject()) {
       binder.bindAheadOfBoot(bean, instance, context.getEnvironment());
     }
     return instance;

@@ -8,99 +8,163 @@ import io.varve.client.TagInfo;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
-import java.util.ArrayList;
-import java.util.Collections;
+import io.varve.spring.VarveStartupException;
+import java.net.URI;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
-import java.util.stream.Stream;
-import org.springframework.core.env.PropertySource;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of several imports, all read at the same revision unless they have tags.
- *
- * @param entriesByPrefix the entries of each prefix that the token may read, including prefixes
- *     that have no keys
+ * Reads the prefixes that Spring Boot asks for, all at one revision, and keeps what it has read.
+ * Used by one thread at a time. Reads throw {@link VarveException}.
  */
-record StoredConfiguration(long revision, Map<String, List<VarveEntry>> entriesByPrefix) {
+final class StoredConfiguration implements AutoCloseable {
   private static final ClientTransactionOptions READ_ONLY =
       new ClientTransactionOptions(null, true, null, null, null);
 
+  private final Map<String, List<VarveEntry>> present = new TreeMap<>();
+  private final Set<String> forbidden = new TreeSet<>();
+
+  /** By tag and prefix. A tag is read once, so a tag that is moved affects only later starts. */
+  private final Map<List<String>, Tagged> tagged = new HashMap<>();
+
+  /** By tag and the prefix of the tag, which may move between two reads. */
+  private final Map<List<String>, Long> tagRevisions = new HashMap<>();
+
+  private List<URI> urls = List.of();
+  private @Nullable Supplier<VarveClient.Builder> connection;
+  private @Nullable VarveClient client;
+  private boolean ownsClient = true;
+  private @Nullable ClientTransaction snapshot;
+  private long revision;
+
+  /** The entries of a prefix at the revision of a tag. */
+  record Tagged(long revision, List<VarveEntry> entries) {}
+
+  /** Returns a reader of the newest state, which leaves {@code shared} open. */
+  StoredConfiguration next(VarveClient shared) {
+    var next = new StoredConfiguration();
+    next.urls = urls;
+    next.connection = connection;
+    next.client = shared;
+    next.ownsClient = false;
+    next.tagged.putAll(tagged);
+    return next;
+  }
+
+  /** Names the server, which all imports must share. */
+  void connectTo(List<URI> server, Supplier<VarveClient.Builder> settings) {
+    if (connection == null) {
+      urls = server;
+      connection = settings;
+    } else if (!urls.equals(server)) {
+      throw new VarveStartupException(
+          "The imports name different servers. Set varve.client.url once for all of them, outside"
+              + " of Varve.",
+          null);
+    }
+  }
+
+  List<URI> urls() {
+    return urls;
+  }
+
+  VarveClient.Builder connection() {
+    return Objects.requireNonNull(connection).get();
+  }
+
+  VarveClient client() {
+    if (client == null) {
+      client = connection().build();
+    }
+    return client;
+  }
+
+  /** The revision of the present entries; 0 if none were read. */
+  long revision() {
+    return revision;
+  }
+
+  /** The present entries of each prefix that was read. */
+  Map<String, List<VarveEntry>> present() {
+    return present;
+  }
+
+  /** The prefixes of profiles that the token may not read. */
+  Set<String> forbidden() {
+    return forbidden;
+  }
+
   /**
-   * Reads the newest state, or that of its tag for an import that has one. Throws {@link
-   * VarveException}.
+   * Returns the present entries of a prefix. An application that stores no keys for a profile needs
+   * no access to the prefix of that profile.
    */
-  static StoredConfiguration read(VarveClient client, List<VarveConfigDataResource> imports) {
-    Map<String, List<VarveEntry>> entries = new HashMap<>();
-    long revision = 0;
-    try (ClientTransaction snapshot = client.begin(READ_ONLY)) {
-      for (VarveConfigDataResource resource : imports) {
-        StoredConfiguration tagged = resource.tagged(client);
-        revision =
-            Math.max(revision, tagged == null ? snapshot.snapshotRevision() : tagged.revision);
-        entries.putAll(
-            tagged == null ? readPrefixes(resource, snapshot::scan) : tagged.entriesByPrefix);
+  List<VarveEntry> read(String prefix, boolean isOfProfile) {
+    try {
+      return present.computeIfAbsent(
+          prefix, unused -> snapshot().scan(Scan.prefix(prefix)).toList());
+    } catch (ForbiddenException e) {
+      if (!isOfProfile) {
+        throw e;
       }
-      return new StoredConfiguration(revision, entries);
+      forbidden.add(prefix);
+      return List.of();
     }
   }
 
-  /** Reads a tagged state. The prefix of a profile needs the tag only if it has keys. */
-  static StoredConfiguration readTag(
-      VarveClient client, VarveConfigDataResource resource, String name) {
-    TagInfo tag = client.tags(Scan.prefix(resource.prefix())).get(name);
-    return new StoredConfiguration(
-        tag.revision(),
-        readPrefixes(
-            resource,
-            range -> {
-              try {
-                TagInfo own = client.tags(range).get(name);
-                // The tag may have moved meanwhile.
-                return client
-                    .at((Objects.equals(own.prefix(), tag.prefix()) ? tag : own).revision())
-                    .scan(range);
-              } catch (VarveException e) {
-                if (e.code().equals("TAG_NOT_FOUND") && client.count(range) == 0) {
-                  return Stream.empty();
-                }
-                throw e;
-              }
-            }));
+  private ClientTransaction snapshot() {
+    if (snapshot == null) {
+      snapshot = client().begin(READ_ONLY);
+      revision = snapshot.snapshotRevision();
+    }
+    return snapshot;
   }
 
-  private static Map<String, List<VarveEntry>> readPrefixes(
-      VarveConfigDataResource resource, Function<Scan, Stream<VarveEntry>> scan) {
-    Map<String, List<VarveEntry>> entries = new HashMap<>();
-    for (String prefix : resource.prefixes()) {
-      try {
-        entries.put(prefix, scan.apply(Scan.prefix(prefix)).toList());
-      } catch (ForbiddenException e) {
-        // An application that stores no keys for a profile does not need access to the prefix
-        // of that profile.
-        if (prefix.equals(resource.prefix())) {
-          throw e;
-        }
+  /**
+   * Returns the entries of a prefix at a tag. The prefix of a profile needs the tag only if it has
+   * keys.
+   */
+  Tagged readTag(String name, String prefix, boolean isOfProfile) {
+    return tagged.computeIfAbsent(
+        List.of(name, prefix),
+        unused -> {
+          Scan range = Scan.prefix(prefix);
+          try {
+            TagInfo tag = client().tags(range).get(name);
+            long at =
+                tagRevisions.computeIfAbsent(
+                    List.of(name, Objects.toString(tag.prefix(), "")), same -> tag.revision());
+            return new Tagged(at, client().at(at).scan(range).toList());
+          } catch (VarveException e) {
+            if (isOfProfile
+                && (e instanceof ForbiddenException
+                    || (e.code().equals("TAG_NOT_FOUND") && client().count(range) == 0))) {
+              return new Tagged(0, List.of());
+            }
+            throw e;
+          }
+        });
+  }
+
+  /** Ends the snapshot. A later read connects again. */
+  @Override
+  public void close() {
+    try {
+      if (snapshot != null) {
+        snapshot.close();
+      }
+    } finally {
+      snapshot = null;
+      if (client != null && ownsClient) {
+        client.close();
+        client = null;
       }
     }
-    return entries;
-  }
-
-  boolean hasKeys() {
-    return entriesByPrefix.values().stream().anyMatch(entries -> !entries.isEmpty());
-  }
-
-  /** Returns the property sources of one import. An earlier source overrides a later source. */
-  List<PropertySource<?>> propertySources(VarveConfigDataResource resource)
-      throws InvalidConfigurationException {
-    List<PropertySource<?>> sources = new ArrayList<>();
-    for (String prefix : resource.prefixes()) {
-      List<VarveEntry> entries = entriesByPrefix.getOrDefault(prefix, List.of());
-      sources.addAll(new EntryParser(prefix, resource.activation()).parse(entries));
-    }
-    Collections.reverse(sources);
-    return sources;
   }
 }

@@ -1,5 +1,7 @@
 package io.varve.spring.config;
 
+import com.ulisesbocchio.jasyptspringboot.EncryptablePropertySourceConverter;
+import io.varve.client.Report;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +18,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
-import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
@@ -32,16 +33,20 @@ public final class VarveConfigAutoConfiguration {
   LiveConfiguration varveLiveConfiguration(
       ConfigurableApplicationContext context,
       ObjectProvider<BeanRefresher> cloud,
+      ObjectProvider<LiveConfiguration.SourceWrapper> wrapper,
       VarveConfigProperties properties) {
     return new LiveConfiguration(
-        context, cloud.getIfAvailable(LockOnlyRefresher::new), properties.watch());
+        context,
+        cloud.getIfAvailable(LockOnlyRefresher::new),
+        wrapper.getIfAvailable(() -> source -> source),
+        properties.watch());
   }
 
   static final class OnImport implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      return context.getEnvironment() instanceof ConfigurableEnvironment environment
-          && !ImportedPropertySource.allOf(environment).isEmpty();
+      return context.getBeanFactory() != null
+          && context.getBeanFactory().containsSingleton(StartListener.BEAN_NAME);
     }
   }
 
@@ -61,19 +66,33 @@ public final class VarveConfigAutoConfiguration {
     }
   }
 
+  @ConditionalOnClass(EncryptablePropertySourceConverter.class)
+  static final class JasyptConfiguration {
+    @Bean
+    LiveConfiguration.SourceWrapper varveSourceWrapper(
+        ObjectProvider<EncryptablePropertySourceConverter> jasypt) {
+      EncryptablePropertySourceConverter converter = jasypt.getIfUnique();
+      return source -> converter == null ? source : converter.makeEncryptable(source);
+    }
+  }
+
   @ConditionalOnClass(InfoContributor.class)
   static final class InfoConfiguration {
     @Bean
     InfoContributor varveInfoContributor(LiveConfiguration configuration) {
       return info -> {
-        LiveConfiguration.Status status = configuration.status();
+        Report status = configuration.status();
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("revision", status.revision());
+        details.put("revision", status.appliedRevision());
         details.put("following", configuration.isFollowing());
-        LiveConfiguration.Rejection rejection = status.rejection();
-        if (rejection != null) {
-          details.put("rejectedRevision", rejection.revision());
-          details.put("rejectedBecause", rejection.reason());
+        details.put("instance", status.instance());
+        if (status.state() == Report.State.REJECTED) {
+          details.put("rejectedRevision", status.revision());
+          details.put("rejectedBecause", status.reason());
+        } else if (status.reason() != null) {
+          details.put(
+              status.state() == Report.State.RESTART ? "restartBecause" : "warning",
+              status.reason());
         }
         info.withDetail("varve", Map.of("configuration", details));
       };

@@ -15,25 +15,26 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
 
-/**
- * Resolves {@code spring.config.import=varve:PREFIX} and {@code varve:PREFIX?tag=NAME}, with the
- * settings {@code varve.client}.
- */
+/** Resolves {@code spring.config.import=varve:PREFIX} , with the settings {@code varve.client}. */
 final class VarveConfigDataLocationResolver
     implements ConfigDataLocationResolver<VarveConfigDataResource> {
-  private static final String SCHEME = "varve:";
+  /** Spring Boot creates a resolver for each pass. */
+  private final LoadingPass pass = LoadingPass.current();
 
   @Override
   public boolean isResolvable(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-    return location.hasPrefix(SCHEME);
+    return location.hasPrefix(ImportLocation.SCHEME);
   }
 
-  /** Resolves nothing yet, because an active profile may name a different server. */
+  /** Reads nothing yet, because an active profile may name a different server. */
   @Override
   public List<VarveConfigDataResource> resolve(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-    return List.of();
+    ImportLocation parsed = ImportLocation.of(location, context.getParent());
+    return pass.knowsProfileSettings(parsed)
+        ? List.of(new VarveConfigDataResource(parsed, null, pass))
+        : List.of();
   }
 
   @Override
@@ -51,16 +52,11 @@ final class VarveConfigDataLocationResolver
               + " import.",
           null);
     }
-    String[] parts = location.getNonPrefixedValue(SCHEME).split("\\?tag=", 2);
-    String prefix = parts[0];
+    pass.stored()
+        .connectTo(properties.url(), () -> properties.builder(name -> bundle(binder, name)));
     return List.of(
         new VarveConfigDataResource(
-            prefix.endsWith("/") ? prefix : prefix + "/",
-            parts.length == 1 ? null : parts[1],
-            ActivationContext.of(profiles.getAccepted(), binder),
-            location.isOptional(),
-            properties,
-            name -> bundle(binder, name)));
+            ImportLocation.of(location, context.getParent()), profiles.getAccepted(), pass));
   }
 
   /**

@@ -1,4 +1,4 @@
-package io.varve.cli;
+package io.varve.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

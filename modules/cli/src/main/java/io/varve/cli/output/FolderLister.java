@@ -1,4 +1,4 @@
-package io.varve.cli;
+package io.varve.cli.output;
 
 import io.varve.client.EntryReader;
 import io.varve.client.Scan;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * and including a slash. Skipping a subfolder takes one request, however many keys the subfolder
  * contains.
  */
-final class FolderLister {
+public final class FolderLister {
   private static final int PAGE = 100;
   private static final byte SLASH = '/';
 
@@ -31,7 +31,7 @@ final class FolderLister {
    * Creates a lister for a folder, whose name may be given with or without the trailing slash. An
    * empty name selects the top level.
    */
-  FolderLister(EntryReader reader, byte[] folder) {
+  public FolderLister(EntryReader reader, byte[] folder) {
     boolean isComplete = folder.length == 0 || folder[folder.length - 1] == SLASH;
     byte[] path = isComplete ? folder : Arrays.copyOf(folder, folder.length + 1);
     this.reader = reader;
@@ -54,14 +54,14 @@ final class FolderLister {
    * Creates a lister for the keys and folders that begin with {@code prefix} and are in the same
    * folder as the last segment of the prefix.
    */
-  static FolderLister startingWith(EntryReader reader, byte[] prefix) {
+  public static FolderLister startingWith(EntryReader reader, byte[] prefix) {
     return prefix.length == 0
         ? new FolderLister(reader, prefix)
         : new FolderLister(reader, VarveKey.of(prefix), prefix.length);
   }
 
   /** Reads the keys and folders lazily. */
-  Stream<VarveKey> read(Function<Scan, List<Scan>> readable) {
+  public Stream<VarveKey> read(Function<Scan, List<Scan>> readable) {
     Iterator<Scan> parts = readable.apply(Scan.range(start, end)).iterator();
     isExhausted = true;
     return Stream.generate(() -> nextPage(parts))

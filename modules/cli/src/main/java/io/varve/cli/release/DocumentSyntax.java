@@ -1,0 +1,143 @@
+package io.varve.cli.release;
+
+import io.varve.cli.output.CommandException;
+import io.varve.cli.output.ExitCode;
+import io.varve.client.VarveValue;
+import java.io.ByteArrayInputStream;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.reader.UnicodeReader;
+import picocli.CommandLine.Option;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The kinds of documents that are parsed before they are written. No message quotes a document,
+ * which may hold a secret.
+ */
+public enum DocumentSyntax {
+  JSON("json"),
+  YAML("ya?ml");
+
+  private static final String DUPLICATE = "a duplicate key";
+  private static final String MISTAKE = "a syntax error";
+
+  private final Pattern name;
+  private final Pattern type;
+
+  DocumentSyntax(String extension) {
+    name = Pattern.compile("(?is).*\\." + extension);
+    type = Pattern.compile("(?i)[^;]*[/+-]" + extension + "\\s*(;.*)?");
+  }
+
+  /** The option that turns the check off. */
+  public static final class CheckOption {
+    @Option(
+        names = "--no-validate",
+        description = "Write JSON and YAML even if they are malformed.")
+    private boolean isOff;
+
+    /**
+     * Ends the command if the content type or the name says that a value is a document, and the
+     * value is malformed.
+     */
+    public void check(String name, VarveValue value) {
+      DocumentSyntax syntax = isOff ? null : of(name, value.declaredContentType().orElse(""));
+      String mistake = syntax == null ? null : syntax.mistakeIn(value.bytes());
+      if (mistake != null) {
+        throw new CommandException(
+            ExitCode.USAGE,
+            "Nothing was written: %s is not valid %s, because it has %s. Correct it, or add --no-validate."
+                .formatted(name, syntax, mistake));
+      }
+    }
+  }
+
+  static @Nullable DocumentSyntax of(String name, String contentType) {
+    return Stream.concat(
+            Stream.of(values()).filter(each -> each.type.matcher(contentType).matches()),
+            Stream.of(values()).filter(each -> each.name.matcher(name).matches()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns the first mistake with its line, or null. */
+  @Nullable String mistakeIn(byte[] document) {
+    return this == JSON ? mistakeInJson(document) : mistakeInYaml(document);
+  }
+
+  private static @Nullable String mistakeInJson(byte[] document) {
+    try {
+      return JsonMapper.shared()
+              .reader()
+              .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+              .readTree(document)
+              .isMissingNode()
+          ? inLine(MISTAKE, 1)
+          : null;
+    } catch (JacksonException e) {
+      return inLine(
+          e.getOriginalMessage().startsWith("Duplicate") ? DUPLICATE : MISTAKE,
+          e.getLocation() == null ? 1 : e.getLocation().getLineNr());
+    }
+  }
+
+  /** Builds no objects, so tags of any application are accepted. */
+  private static @Nullable String mistakeInYaml(byte[] document) {
+    var options = new LoaderOptions();
+    options.setCodePointLimit(Integer.MAX_VALUE);
+    options.setMaxAliasesForCollections(Integer.MAX_VALUE);
+    options.setTagInspector(_ -> true);
+    try {
+      for (Node root :
+          new Yaml(options).composeAll(new UnicodeReader(new ByteArrayInputStream(document)))) {
+        Optional<Node> twice = duplicateIn(root, new HashSet<>());
+        if (twice.isPresent()) {
+          return inLine(DUPLICATE, twice.get().getStartMark().getLine() + 1);
+        }
+      }
+      return null;
+    } catch (MarkedYAMLException e) {
+      return inLine(MISTAKE, e.getProblemMark().getLine() + 1);
+    } catch (YAMLException _) {
+      return "invalid characters or too many levels";
+    }
+  }
+
+  private static Optional<Node> duplicateIn(Node node, Set<Node> visited) {
+    Stream<Node> children = Stream.empty();
+    if (node instanceof MappingNode mapping && visited.add(node)) {
+      Set<String> keys = new HashSet<>();
+      for (NodeTuple entry : mapping.getValue()) {
+        if (entry.getKeyNode() instanceof ScalarNode key
+            && !key.getTag().equals(Tag.MERGE)
+            && !keys.add(key.getValue())) {
+          return Optional.of(key);
+        }
+      }
+      children = mapping.getValue().stream().map(NodeTuple::getValueNode);
+    } else if (node instanceof SequenceNode sequence && visited.add(node)) {
+      children = sequence.getValue().stream();
+    }
+    return children.flatMap(child -> duplicateIn(child, visited).stream()).findFirst();
+  }
+
+  private static String inLine(String mistake, int line) {
+    return mistake + " in line " + line;
+  }
+}

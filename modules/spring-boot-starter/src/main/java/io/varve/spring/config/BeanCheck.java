@@ -1,0 +1,178 @@
+package io.varve.spring.config;
+
+import java.lang.reflect.Executable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
+import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
+import org.springframework.boot.context.properties.bind.validation.BindValidationException;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.validation.FieldError;
+import org.springframework.validation.ObjectError;
+
+/**
+ * Finds the values with which the beans could not be created. It binds to throwaway objects, so no
+ * part of the application sees such a value.
+ */
+record BeanCheck(ConfigurableListableBeanFactory beans, PropertiesBinder binder) {
+  /** Checks the log levels, each {@code @ConfigurationProperties} and each {@code @Value}. */
+  void check(ConfigurationChange change) throws InvalidConfigurationException {
+    LogLevels unused = LogLevels.of(change.after());
+    for (PropertiesBean bean : PropertiesBean.affectedBy(change, beans)) {
+      RuntimeException failure = newFailure(change, environment -> binder.bind(bean, environment));
+      if (failure != null) {
+        throw new InvalidConfigurationException(explain(failure, bean));
+      }
+    }
+    for (String name : beans.getBeanDefinitionNames()) {
+      for (TypeDescriptor target : valuesOf(name)) {
+        if (newFailure(change, environment -> convert(target, environment)) != null) {
+          throw new InvalidConfigurationException(
+              "The bean "
+                  + name
+                  + " cannot bind "
+                  + withoutDefaults(textOf(target))
+                  + " as "
+                  + target.getResolvableType()
+                  + ".");
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns the failure of a trial with the new values, or null. A failure is ignored if the trial
+   * also fails with the old values, or lacks a converter, because the new values are then not the
+   * cause.
+   */
+  private @Nullable RuntimeException newFailure(
+      ConfigurationChange change, Consumer<ConfigurableEnvironment> trial) {
+    RuntimeException failure = failure(trial, change.after());
+    return failure == null
+            || binder.lacksBeansFor(failure)
+            || failure(trial, change.before()) != null
+        ? null
+        : failure;
+  }
+
+  private static @Nullable RuntimeException failure(
+      Consumer<ConfigurableEnvironment> trial, ConfigurableEnvironment environment) {
+    try {
+      trial.accept(environment);
+      return null;
+    } catch (RuntimeException e) {
+      return e;
+    }
+  }
+
+  /** An expression is not evaluated, because it may call other beans. */
+  private void convert(TypeDescriptor target, ConfigurableEnvironment environment) {
+    String text = environment.resolveRequiredPlaceholders(textOf(target));
+    if (!text.contains("#{")) {
+      beans.getTypeConverter().convertIfNecessary(text, target.getType(), target);
+    }
+  }
+
+  static String textOf(TypeDescriptor target) {
+    return Objects.requireNonNull(target.getAnnotation(Value.class)).value();
+  }
+
+  static String withoutDefaults(String text) {
+    return text.replaceAll("(\\$\\{[^:}]*):.*", "$1}");
+  }
+
+  /** Returns the fields, parameters and setters of a bean that have {@code @Value}. */
+  List<TypeDescriptor> valuesOf(String beanName) {
+    List<TypeDescriptor> points = new ArrayList<>();
+    Class<?> type =
+        beans.getMergedBeanDefinition(beanName).isAbstract()
+                || beans.containsBean(ScopedProxyUtils.getTargetBeanName(beanName))
+            ? null
+            : beans.getType(beanName, false);
+    if (beans.getMergedBeanDefinition(beanName) instanceof RootBeanDefinition definition
+        && definition.getResolvedFactoryMethod() != null) {
+      addParameters(definition.getResolvedFactoryMethod(), points);
+    }
+    if (type != null && !type.getName().startsWith("org.springframework.")) {
+      Class<?> declared = ClassUtils.getUserClass(type);
+      Stream.of(declared.getDeclaredConstructors())
+          .forEach(constructor -> addParameters(constructor, points));
+      ReflectionUtils.doWithFields(
+          declared,
+          field -> points.add(new TypeDescriptor(field)),
+          field -> field.isAnnotationPresent(Value.class));
+      ReflectionUtils.doWithMethods(
+          declared,
+          method -> addParameters(method, points),
+          method ->
+              method.isAnnotationPresent(Autowired.class)
+                  || method.isAnnotationPresent(Value.class));
+    }
+    return points;
+  }
+
+  private static void addParameters(Executable executable, List<TypeDescriptor> points) {
+    for (int i = 0; i < executable.getParameterCount(); i++) {
+      MethodParameter parameter = MethodParameter.forExecutable(executable, i);
+      if (parameter.hasParameterAnnotation(Value.class)) {
+        points.add(new TypeDescriptor(parameter));
+      } else if (executable.isAnnotationPresent(Value.class)) {
+        points.add(
+            new TypeDescriptor(
+                ResolvableType.forMethodParameter(parameter), null, executable.getAnnotations()));
+      }
+    }
+  }
+
+  /**
+   * Describes a binding failure. Spring's own messages are not used, because they quote the value,
+   * which may be a secret.
+   */
+  private static String explain(RuntimeException failure, PropertiesBean bean) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof BindValidationException invalid) {
+        String root = invalid.getValidationErrors().getName().toString();
+        return invalid.getValidationErrors().getAllErrors().stream()
+            .map(error -> explain(root, error))
+            .sorted()
+            .collect(Collectors.joining(" "));
+      }
+      if (cause instanceof UnboundConfigurationPropertiesException unknown) {
+        return "The application has no setting "
+            + unknown.getUnboundProperties().iterator().next().getName()
+            + ".";
+      }
+    }
+    return failure instanceof BindException unbound
+        ? unbound.getName() + " does not bind as " + unbound.getTarget().getType() + "."
+        : "The properties " + bean.prefix() + " do not bind.";
+  }
+
+  private static String explain(String root, ObjectError error) {
+    String property =
+        error instanceof FieldError field
+            ? root + "." + DataObjectPropertyName.toDashedForm(field.getField())
+            : root;
+    return property
+        + " "
+        + Objects.requireNonNullElse(
+            JakartaValidation.fixedMessage(error), "fails the check " + error.getCode())
+        + ".";
+  }
+}

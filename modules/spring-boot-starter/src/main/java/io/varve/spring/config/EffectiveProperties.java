@@ -1,0 +1,124 @@
+package io.varve.spring.config;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
+
+/**
+ * The properties of an environment as the binder sees them: with relaxed names, and with each list
+ * from a single source. Sources that cannot list their names are left out, because one such source
+ * generates random values.
+ */
+final class EffectiveProperties {
+  /** The source in which Spring Cloud puts decrypted values above all other sources. */
+  static final String DECRYPTED = "decrypted";
+
+  private final ConfigurableEnvironment listed;
+  private final Set<String> names = new HashSet<>();
+  private final Set<String> storedNames = new TreeSet<>();
+
+  EffectiveProperties(ConfigurableEnvironment environment) {
+    listed =
+        Environments.copy(
+            environment,
+            Environments.sourcesOf(environment).stream()
+                .filter(EnumerablePropertySource.class::isInstance)
+                .toList());
+    for (PropertySource<?> source : Environments.sourcesOf(listed)) {
+      List<String> own = List.of(((EnumerablePropertySource<?>) source).getPropertyNames());
+      names.addAll(own);
+      if (source.getName().startsWith(ImportLocation.SCHEME)) {
+        storedNames.addAll(own);
+      }
+    }
+    // These have had their effect on the list of sources.
+    names.removeIf(
+        name -> name.startsWith("spring.config.") || name.startsWith("spring.profiles."));
+    storedNames.retainAll(names);
+    ConfigurationPropertyCaching.get(listed).enable();
+  }
+
+  static ConfigurationPropertyName nameOf(String name) {
+    return ConfigurationPropertyName.adapt(name, '.');
+  }
+
+  Set<String> names() {
+    return names;
+  }
+
+  /** Returns the value with its placeholders resolved, or null. */
+  @Nullable String valueOf(String name) {
+    try {
+      ConfigurationPropertySource source = sourceOf(nameOf(name));
+      Object exact =
+          source != null && source.getUnderlyingSource() instanceof PropertySource<?> raw
+              ? raw.getProperty(name)
+              : null;
+      ConfigurationProperty relaxed =
+          source == null ? null : source.getConfigurationProperty(nameOf(name));
+      return relaxed == null
+          ? null
+          : resolve(Objects.requireNonNullElse(exact, relaxed.getValue()).toString());
+    } catch (RuntimeException e) {
+      return "${" + name
+          + "}"; // a circular placeholder or a wrong ciphertext, which no bean can bind
+    }
+  }
+
+  String resolve(String text) {
+    return listed.resolvePlaceholders(text);
+  }
+
+  /** Whether the value in effect is from Varve. */
+  boolean isStored(String name) {
+    try {
+      ConfigurationPropertySource source = sourceOf(nameOf(name));
+      return source == null
+          || (source.getUnderlyingSource() instanceof PropertySource<?> raw
+              && (raw.getName().startsWith(ImportLocation.SCHEME)
+                  || raw.getName().equals(DECRYPTED)));
+    } catch (RuntimeException e) {
+      return true; // a wrong ciphertext
+    }
+  }
+
+  /**
+   * Returns the stored properties that have no effect, because a variable, an argument or an
+   * external file sets them too.
+   */
+  List<String> shadowed() {
+    return storedNames.stream().filter(name -> !isStored(name)).toList();
+  }
+
+  private @Nullable ConfigurationPropertySource sourceOf(ConfigurationPropertyName name) {
+    ConfigurationPropertyName list =
+        name.chop(
+            IntStream.range(0, name.getNumberOfElements())
+                .filter(name::isNumericIndex)
+                .findFirst()
+                .orElse(name.getNumberOfElements()));
+    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(listed)) {
+      if (source.getConfigurationProperty(name) != null
+          || source.getConfigurationProperty(list) != null
+          || source.getConfigurationProperty(list.append("[0]")) != null
+          || source.containsDescendantOf(list.append("[0]"))
+              == ConfigurationPropertyState.PRESENT) {
+        return source;
+      }
+    }
+    return null;
+  }
+}

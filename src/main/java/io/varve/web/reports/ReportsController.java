@@ -1,0 +1,116 @@
+package io.varve.web.reports;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
+import io.varve.model.StoreErrors;
+import io.varve.model.capacity.HeapShare;
+import io.varve.security.access.Action;
+import io.varve.store.MvccTransactionManager;
+import io.varve.web.auth.Requires;
+import io.varve.web.openapi.ApiParams;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.ResponseStatus;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Takes and lists the reports of instances. */
+@RestController
+@Requires(Requires.Permission.PER_OPERATION)
+@Tag(name = "Ranges and history")
+final class ReportsController {
+  private static final String PATH = "/v1/reports";
+
+  private final ReportTable table = new ReportTable(System::nanoTime, HeapShare.of(32, 32 << 20));
+  private final MvccTransactionManager transactions;
+
+  ReportsController(MvccTransactionManager transactions) {
+    this.transactions = transactions;
+  }
+
+  @Operation(
+      summary = "Report the configuration of an instance",
+      description =
+          "Replaces the last report of the instance. Send a report after each change, and every 5"
+              + " s; it expires after 30 s. A report makes no commit, and needs only the right to"
+              + " read its prefixes.")
+  @ApiResponse(responseCode = "204", description = "The report was taken.")
+  @ResponseStatus(HttpStatus.NO_CONTENT)
+  @PostMapping(path = PATH, consumes = MediaType.APPLICATION_JSON_VALUE)
+  void sendReport(ApiRequest request, @RequestBody ReportJson body) {
+    Caller caller = request.caller();
+    caller.requireSome(Action.READ);
+    body.check();
+    body.prefixes().forEach(prefix -> caller.requireReader(ReportJson.rangeOf(prefix)));
+    if (body.revision() > transactions.visible().value()) {
+      throw StoreErrors.malformed(
+          "revision", "The store has not reached this revision. Read the prefixes again.");
+    }
+    table.put(caller.principal().id(), caller.name(), body);
+  }
+
+  @Operation(
+      summary = "List the reports of instances",
+      description =
+          "Returns the reports of the instances that follow a key of the range that the caller may"
+              + " read. Any reader can send a report, so trust a report only as far as its"
+              + " `caller`.")
+  @ApiParams.Range
+  @ApiResponse(responseCode = "200", description = "The reports.")
+  @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  ReportsResponse listReports(ApiRequest request) {
+    KeyRange range = request.query().range();
+    request.caller().requireSome(Action.READ, range);
+    KeyRanges readable = request.caller().principal().of(Action.READ);
+    KeyRanges asked = KeyRanges.of(readable.within(range));
+    ReportTable.Listing all = table.list();
+    List<ReceivedJson> found =
+        all.rows().stream()
+            .filter(row -> !row.report().within(asked).prefixes().isEmpty())
+            .map(
+                row ->
+                    new ReceivedJson(
+                        row.author(),
+                        TimeUnit.NANOSECONDS.toMillis(all.nowNanos() - row.receivedNanos()),
+                        row.report().within(readable)))
+            .sorted(
+                Comparator.comparing(ReceivedJson::caller)
+                    .thenComparing(each -> each.report().instance()))
+            .toList();
+    request.budget().add(found.stream().mapToLong(each -> each.report().heapBytes()).sum());
+    return new ReportsResponse(found, all.isComplete());
+  }
+
+  @Schema(name = "Reports", description = "The reports that have not expired.")
+  record ReportsResponse(
+      @Schema(description = "The reports, sorted by caller and instance.")
+          List<ReceivedJson> reports,
+      @Schema(
+              description =
+                  "False for the first 10 s in which a node collects reports, as after a change of"
+                      + " the leader. Reports may be missing then.",
+              example = "true")
+          boolean complete) {}
+
+  @Schema(name = "ReceivedReport", description = "A report and its sender.")
+  record ReceivedJson(
+      @Schema(
+              description = "The author of the authenticated caller that has sent the report.",
+              example = "token:accounts")
+          String caller,
+      @Schema(description = "The time since the report arrived, in milliseconds.", example = "1200")
+          long ageMs,
+      @Schema(description = "The report, without the prefixes that you may not read.")
+          ReportJson report) {}
+}
