@@ -1,6 +1,7 @@
 package io.varve.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.client.Revert;
@@ -10,6 +11,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
 import io.varve.spring.config.VarveConfigAutoConfiguration;
 import jakarta.annotation.PostConstruct;
+import jakarta.annotation.PreDestroy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -31,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
@@ -120,6 +124,33 @@ final class LiveConfigurationIT {
 
     public int limitAtInit() {
       return limitAtInit;
+    }
+  }
+
+  @ConfigurationProperties("workers")
+  static final class Workers extends Shop {
+    private volatile boolean isStopped;
+
+    @PreDestroy
+    void stop() {
+      isStopped = true;
+    }
+  }
+
+  @RefreshScope
+  static class Job {
+    public void run(Semaphore started, Semaphore end) {
+      started.release();
+      end.acquireUninterruptibly();
+    }
+  }
+
+  static final class Credentials implements VarveClientCustomizer {
+    private final AtomicLong uses = new AtomicLong();
+
+    @Override
+    public void customize(VarveClient.Builder client) {
+      client.token(() -> "token" + uses.incrementAndGet());
     }
   }
 
@@ -434,5 +465,116 @@ final class LiveConfigurationIT {
     varve.deleteRange(Scan.prefix(root));
     bean(ContextRefresher.class).refresh();
     assertThat(bean(Pair.class).values()).containsExactly(0, 0);
+  }
+
+  @Test
+  void emptyPrefix_isRejected_ifTheImportIsNotOptional() {
+    put("app/shop/limit", "5");
+    start(false, "spring.config.import=varve:" + root + "app/");
+
+    assertThat(
+            awaitRejection(
+                varve.batch(List.of(VarveOperation.delete(root + "app/shop/limit"))).revision()))
+        .contains("not optional");
+    assertThat(shop().getLimit()).isEqualTo(5);
+  }
+
+  @Test
+  void storedDocument_activatesProfiles_andAChangeOfThemNeedsARestart() {
+    put("app/application.yml", "spring.profiles: {active: dev, group.dev: [docs]}");
+    put("app/application-docs.yml", "shop.limit: 5");
+    start(false);
+    assertThat(shop().getLimit()).isEqualTo(5);
+
+    put("app/application.yml", "spring.profiles.active: prod");
+
+    await().until(() -> String.valueOf(info().get("restartBecause")).contains("profiles"));
+    assertThat(shop().getLimit()).isEqualTo(5);
+  }
+
+  @Test
+  void shadowedKey_isReported() {
+    start(false);
+    awaitInForce(put("app/java/version", "1"));
+    assertThat(info().get("warning")).asString().contains("Shadowed", "java.version");
+  }
+
+  @Test
+  void change_doesNotDestroyABean() {
+    start(false, "spring.main.sources=" + Workers.class.getName());
+
+    awaitInForce(put("app/workers/limit", "5"));
+
+    assertThat(bean(Workers.class).getLimit()).isEqualTo(5);
+    assertThat(bean(Workers.class).isStopped).isFalse();
+  }
+
+  @Test
+  void runningCall_holdsUpNoChange() throws Exception {
+    start(true, "spring.main.sources=" + Job.class.getName());
+    var started = new Semaphore(0);
+    var end = new Semaphore(0);
+    new Thread(() -> bean(Job.class).run(started, end)).start();
+    started.acquire();
+    try {
+      awaitInForce(put("app/shop/limit", "70"));
+      awaitInForce(put("app/shop/limit", "2"));
+      assertThat(shop().getLimit()).isEqualTo(2);
+    } finally {
+      end.release();
+    }
+  }
+
+  @Test
+  void changes_useTheCredentialsOfTheCustomizers() {
+    start(false, "spring.main.sources=" + Credentials.class.getName());
+
+    awaitInForce(put("app/shop/limit", "2"));
+
+    assertThat(bean(Credentials.class).uses).hasPositiveValue();
+  }
+
+  private String tagAsFallback() {
+    long good = put("app/shop/limit", "5");
+    varve.tags(Scan.prefix(root + "app/")).create("good", StorePoint.of(good));
+    return "spring.config.import=varve:" + root + "app/?fallback=good";
+  }
+
+  @ParameterizedTest
+  @CsvSource({"shop/limit, many", "application.yml, 'a: ['", "mail/timeout, soon", "first, x"})
+  void newInstance_startsOnItsFallback_andTakesTheCorrection(String key, String value) {
+    String withFallback = tagAsFallback();
+    put("app/other", "new");
+    long bad = put("app/" + key, value);
+
+    start(true, withFallback);
+
+    assertThat(awaitRejection(bad)).isNotBlank();
+    assertThat(shop().getLimit()).isEqualTo(5);
+    assertThat(property("other")).isNull();
+    awaitInForce(varve.revert(Revert.commit(bad)).revision());
+    assertThat(property("other")).isEqualTo("new");
+  }
+
+  @Test
+  void codeThatThrows_stopsOnlyTheFirstStart() {
+    String withFallback = tagAsFallback();
+    long bad = put("app/first", "-1");
+
+    assertThatThrownBy(() -> start(true, withFallback)).hasRootCauseMessage("secret -1");
+    start(true, withFallback);
+
+    assertThat(awaitRejection(bad)).contains("fallback").doesNotContain("secret");
+  }
+
+  @Test
+  void fallback_doesNotBringBackAnOldSecret() {
+    put("app/password", "ENC(old)");
+    String withFallback = tagAsFallback();
+    put("app/password", "ENC(new)");
+    put("app/shop/limit", "many");
+
+    assertThatThrownBy(() -> start(false, withFallback))
+        .hasMessageContaining("app/password has changed");
   }
 }

@@ -195,7 +195,7 @@ abstract class SampleApplicationContract {
     awaitInBoth(
         port ->
             assertThat(info(port).path("rejectedBecause").asString(""))
-                .contains("accounts.maxAmount", "greater than or equal to 1"));
+                .contains("accounts.max-amount", "greater than or equal to 1"));
     awaitMaxAmount(99);
     varve.delete("config/accounts/accounts/max-amount");
     awaitMaxAmount(1000);

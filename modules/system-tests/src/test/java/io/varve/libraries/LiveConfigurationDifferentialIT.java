@@ -1,0 +1,70 @@
+package io.varve.libraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.ServerProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * After each of many random changes, a running application equals a new one, or has said why not.
+ */
+@Tag("system")
+final class LiveConfigurationDifferentialIT {
+  private static final Path SOURCES =
+      Path.of("modules/system-tests/src/test/resources/live-configuration");
+  private static final List<String> LIBRARIES = List.of("spring-cloud", "jasypt");
+
+  @ParameterizedTest
+  @CsvSource({"3.5.16, 4.3.0", "4.2.1, 5.1.1"})
+  void runningApplication_equalsANewOne(String boot, String cloud, @TempDir Path directory)
+      throws Exception {
+    var project =
+        new UserProject(
+            SOURCES,
+            directory,
+            text ->
+                text.replace("BOOT_VERSION", boot)
+                    .replace("CLOUD_VERSION", cloud)
+                    .replace("VARVE_VERSION", UserProject.VERSION));
+    var _ = project.maven("compile", "dependency:build-classpath", "-Dmdep.outputFile=jars");
+    List<String> jars =
+        List.of((Files.readString(directory.resolve("jars")) + ":target/classes").split(":", -1));
+    long seed = Long.getLong("varve.seed", boot.hashCode());
+
+    try (var server = ServerProcess.start(directory, "server", List.of("-Xmx256m"))) {
+      for (List<String> present :
+          List.of(List.<String>of(), LIBRARIES.subList(0, 1), LIBRARIES.subList(1, 2), LIBRARIES)) {
+        String classPath =
+            jars.stream()
+                .filter(jar -> LIBRARIES.stream().filter(jar::contains).allMatch(present::contains))
+                .collect(Collectors.joining(":"));
+        seed++;
+        List<String> command =
+            new ArrayList<>(
+                List.of(
+                    project.java(),
+                    "-XX:TieredStopAtLevel=1",
+                    "-cp",
+                    classPath,
+                    "-Dvarve.client.url=http://127.0.0.1:" + server.port(),
+                    "-Droot=" + seed + "/",
+                    "-Dseed=" + seed,
+                    "-Dsteps=80",
+                    "example.shop.Comparison"));
+        command.addAll(present);
+
+        assertThat(project.run(Duration.ofMinutes(4), command))
+            .contains("APPLIED", "REJECTED", "RESTART");
+      }
+    }
+  }
+}

@@ -1,0 +1,288 @@
+package io.varve.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.VarveApplication;
+import io.varve.cli.CommandLineRunner.Ended;
+import io.varve.client.LogEntry;
+import io.varve.client.Report;
+import io.varve.client.Scan;
+import io.varve.client.VarveClient;
+import io.varve.web.TokenFixture;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Releases with the command line, while the test sends the reports of the instances. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class ApplyIT {
+  private ConfigurableApplicationContext server;
+  private String url;
+  private Path files;
+  private String prefix;
+  private final Map<String, VarveClient> clients = new HashMap<>();
+
+  @BeforeAll
+  void start(@TempDir Path data) {
+    List<String> settings =
+        new ArrayList<>(
+            List.of("--varve.data-dir=" + data, "--server.port=0", "--varve.security.mode=token"));
+    for (String name : List.of("ci", "app", "reader", "stranger")) {
+      String token = "--varve.security.tokens." + name;
+      settings.add(token + ".sha256=" + TokenFixture.sha256(name));
+      settings.add(token + ".roles=" + (name.equals("ci") ? "writer" : "reader"));
+      settings.add(token + ".prefixes=" + (name.equals("stranger") ? "web/" : "pay/"));
+    }
+    server = SpringApplication.run(VarveApplication.class, settings.toArray(String[]::new));
+    url = "http://127.0.0.1:" + server.getEnvironment().getProperty("local.server.port");
+  }
+
+  @AfterAll
+  void stop() {
+    clients.values().forEach(VarveClient::close);
+    server.close();
+  }
+
+  @BeforeEach
+  void release(@TempDir Path directory) throws IOException {
+    files = directory;
+    prefix = "pay/" + UUID.randomUUID() + "/";
+    write("limit", "1");
+    assertThat(apply().code()).isZero();
+  }
+
+  private VarveClient client(String name) {
+    return clients.computeIfAbsent(
+        name, _ -> VarveClient.builder(URI.create(url)).token(name).build());
+  }
+
+  private void write(String name, String text) throws IOException {
+    Files.writeString(files.resolve(name), text);
+  }
+
+  private Ended run(String... words) {
+    return new CommandLineRunner(Map.of("VARVE_URL", url, "VARVE_TOKEN", "ci"), false).run(words);
+  }
+
+  private Ended apply(String... options) {
+    return run(
+        Stream.concat(Stream.of("apply", files.toString(), "--prefix", prefix), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  private List<Long> commits() {
+    return client("ci").log(Scan.prefix(prefix)).map(LogEntry::revision).toList();
+  }
+
+  private String limit() {
+    return run("get", prefix + "limit").out();
+  }
+
+  private void report(String caller, Report.State state) {
+    client(caller)
+        .reports()
+        .send(
+            new Report(
+                "one",
+                List.of(prefix),
+                state,
+                commits().getFirst(),
+                0L,
+                state == Report.State.APPLIED ? null : "limit is odd."));
+  }
+
+  /** Releases the limit 2, and calls {@code answer} from the commit until the command ends. */
+  private Ended releaseWith(Runnable answer) throws Exception {
+    write("limit", "2");
+    var command =
+        new FutureTask<>(
+            () -> apply("--wait", "--judge=token:app", "--revert-if-rejected", "--move-tag=good"));
+    Thread.ofPlatform().daemon().start(command);
+    await().until(() -> limit().equals("2"));
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(
+            () -> {
+              answer.run();
+              return command.isDone();
+            });
+    return command.get();
+  }
+
+  @Test
+  void apply_makesOneCommit_andNoneTheSecondTime() throws IOException {
+    Files.delete(files.resolve("limit"));
+    write("a", "1");
+    write("b", "2");
+
+    assertThat(apply("--tag=v2").out()).contains("2 to add, 0 to change, 1 to remove");
+    assertThat(apply("--tag=v2").code()).isZero();
+    assertThat(apply("--dry-run").code()).isZero();
+
+    assertThat(commits())
+        .hasSize(2)
+        .startsWith(client("ci").tags(Scan.prefix(prefix)).get("v2").revision());
+  }
+
+  @Test
+  void editByHand_isNamed_andRefusesAnOlderPlan() {
+    long planned = commits().getFirst();
+    var _ = client("ci").put(prefix + "limit", "5");
+
+    Ended drift = apply("--dry-run");
+
+    assertThat(drift.code()).isEqualTo(3);
+    assertThat(drift.out()).contains("edited by hand: token:ci");
+    assertThat(apply("--if-unchanged-since=" + planned).code()).isEqualTo(3);
+    assertThat(limit()).isEqualTo("5");
+  }
+
+  @Test
+  void emptyDirectory_deletesOnlyIfForced() throws IOException {
+    Files.move(files.resolve("limit"), files.resolve(".hidden"));
+    assertThat(apply().err()).contains("--force");
+    assertThat(limit()).isEqualTo("1");
+    assertThat(apply("--force").code()).isZero();
+    assertThat(client("ci").scan(Scan.prefix(prefix))).isEmpty();
+  }
+
+  @Test
+  void export_isTheInverse_andStaysInItsDirectory() {
+    Path parent = files;
+    files = parent.resolve("export");
+    List.of(
+            "",
+            "../up",
+            "/root",
+            "a",
+            "a/b",
+            "a/",
+            "a//b",
+            ".git/config",
+            "%41",
+            "%_",
+            "a\\b",
+            "\0")
+        .forEach(name -> client("ci").put(prefix + name, name));
+
+    assertThat(run("export", files + "/", "--prefix", prefix).out()).contains("13");
+
+    assertThat(parent.toFile().list()).containsOnly("limit", "export");
+    assertThat(apply("--dry-run").out()).startsWith("No changes");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "a.json;{\"a\":1,|\"a\":2};a duplicate key in line 2",
+        "a.json;{|\"a\":hunter};a syntax error in line 2",
+        "a.json;{}|{};a syntax error in line 2",
+        "a.yml;a: 1|---|b:|- c: 1|  c: hunter;a duplicate key in line 5",
+        "a.yaml;a: 1|b: hunter: 2;a syntax error in line 2"
+      })
+  void malformedDocument_isStopped(String name, String lines, String mistake) throws IOException {
+    String text = lines.replace('|', '\n');
+    write(name, text);
+
+    assertThat(List.of(apply(), run("put", prefix + name, text)))
+        .allSatisfy(ended -> assertThat(ended.err()).contains(mistake).doesNotContain("hunter"));
+    assertThat(commits()).hasSize(1);
+    assertThat(apply("--no-validate").code()).isZero();
+  }
+
+  @Test
+  void rejection_isReverted() throws Exception {
+    Ended ended =
+        releaseWith(
+            () ->
+                report("app", limit().equals("2") ? Report.State.REJECTED : Report.State.APPLIED));
+
+    assertThat(ended.code()).isEqualTo(3);
+    assertThat(ended.out())
+        .contains(
+            "0 applied, 1 rejected (limit is odd); reverted as revision " + commits().getFirst())
+        .doesNotContain("moved");
+    assertThat(limit()).isEqualTo("1");
+  }
+
+  @Test
+  void revert_keepsALaterChange() throws Exception {
+    Ended ended =
+        releaseWith(
+            () -> {
+              var _ = client("ci").put(prefix + "limit", "3");
+              report("app", Report.State.REJECTED);
+            });
+
+    assertThat(ended.out()).contains("NOT reverted");
+    assertThat(commits()).hasSizeGreaterThan(2);
+    assertThat(run("log", "--prefix", prefix).out()).doesNotContain("Revert");
+  }
+
+  @Test
+  void reader_hasNoVeto() throws Exception {
+    Ended ended =
+        releaseWith(
+            () -> {
+              report("reader", Report.State.REJECTED);
+              report("app", Report.State.APPLIED);
+            });
+
+    assertThat(ended.code()).isZero();
+    assertThat(ended.out()).contains("1 applied; moved the tag good");
+    assertThat(apply("--wait").err()).contains("--judge", "token:app", "token:reader");
+  }
+
+  @Test
+  void silence_isNoSuccess() {
+    report("app", Report.State.APPLIED);
+
+    Ended ended = run("put", prefix + "limit", "2", "--wait", "--judge=token:app", "--timeout=1ms");
+
+    assertThat(ended.code()).isEqualTo(5);
+    assertThat(ended.out()).contains("1 did not answer");
+    assertThat(ended.err()).contains("varve revert --commit " + commits().getFirst());
+  }
+
+  @Test
+  void check_judgesToo() {
+    assertThat(run("put", prefix + "limit", "2", "--check=exit 7", "--revert-if-rejected").out())
+        .contains("exit code 7; reverted");
+    assertThat(limit()).isEqualTo("1");
+  }
+
+  @Test
+  void reports_makeNoCommit_andBelongToTheReadersOfThePrefix() {
+    long before = commits().getFirst();
+
+    report("app", Report.State.RESTART);
+
+    assertThat(run("instances", "--prefix", prefix).out()).startsWith("token:app\tone\tRESTART");
+    assertThat(client("stranger").reports().list(Scan.all()).reports()).isEmpty();
+    assertThatThrownBy(() -> report("stranger", Report.State.APPLIED))
+        .hasMessageContaining("FORBIDDEN");
+    assertThat(client("ci").put(prefix + "limit", "2").revision()).isEqualTo(before + 1);
+  }
+}
