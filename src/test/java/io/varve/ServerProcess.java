@@ -9,6 +9,7 @@ import io.varve.testing.OverrideClassPath;
 import io.varve.web.Api;
 import java.io.File;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -161,7 +162,12 @@ public final class ServerProcess implements AutoCloseable {
 
   boolean isLeader() throws IOException {
     // The line end excludes the HELP line, which starts with the same text.
-    return api().get("/actuator/prometheus").body().contains("\nvarve_cluster_leading 1");
+    // Not through Api, whose libraries the tests of the starter lack.
+    try (var metrics =
+        URI.create("http://127.0.0.1:" + port() + "/actuator/prometheus").toURL().openStream()) {
+      return new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
+          .contains("\nvarve_cluster_leading 1");
+    }
   }
 
   static String javaTool(String name) {
