@@ -123,7 +123,8 @@ export function secretParts(range) {
   return session.caller?.secrets?.flatMap(secret => intersection(decodeRange(secret), range) ?? []) ?? [];
 }
 
-export const isSecret = key => secretParts(keyRange(key)).length > 0;
+/** The server names only the secret ranges that the caller may read, so a value that outlasts the caller's grant stays hidden too. */
+export const isSecret = key => secretParts(keyRange(key)).length > 0 || !may('read', keyRange(key));
 
 const grant = action => session.caller?.actions.find(each => each.action === action);
 

@@ -28,6 +28,9 @@ public final class AccessList {
   private volatile KeyRanges secrets = KeyRanges.NONE;
   private volatile List<String> secretPrefixes = List.of();
 
+  /** The tokens as they were written when the settings last had no mistake. */
+  private Map<String, TokenSettings> writtenTokens = Map.of();
+
   /** The settings that can change while the service runs. */
   public record Settings(
       Map<String, TokenSettings> tokens,
@@ -72,26 +75,43 @@ public final class AccessList {
         found.grants.entrySet().stream()
             .map(entry -> entry.getValue().toGrant(entry.getKey(), started, maxPrefixBytes))
             .toList();
-    secrets =
-        KeyRanges.of(
-            found.secretPrefixes.stream()
-                .map(
-                    text ->
-                        RightsSettings.parsedPrefix(
-                            "varve.security.secret-prefixes", text, maxPrefixBytes))
-                .map(KeyRange::prefix)
-                .toList());
+    replaceSecrets(found.secretPrefixes);
     tokens.replace(table.all());
     grants = parsed;
-    secretPrefixes = found.secretPrefixes;
+    writtenTokens = found.tokens;
     return table;
   }
 
+  private void replaceSecrets(List<String> prefixes) {
+    secrets = KeyRanges.of(prefixes.stream().map(this::secretRange).toList());
+    secretPrefixes = prefixes;
+  }
+
+  private KeyRange secretRange(String prefix) {
+    return KeyRange.prefix(
+        RightsSettings.parsedPrefix("varve.security.secret-prefixes", prefix, maxPrefixBytes));
+  }
+
+  private boolean isValidSecret(String prefix) {
+    try {
+      var _ = secretRange(prefix);
+      return true;
+    } catch (SecuritySettingsException _) {
+      return false;
+    }
+  }
+
   /**
-   * Applies only the changes that take access away, because a mistake must neither keep a caller in
-   * nor let a caller in.
+   * Applies only the changes that take access away or hide more values, because a mistake must
+   * neither keep a caller in nor let a caller in.
    */
   void restrictTo(Settings mistaken) {
+    replaceSecrets(
+        Stream.concat(
+                secretPrefixes.stream(),
+                mistaken.secretPrefixes.stream().filter(this::isValidSecret))
+            .distinct()
+            .toList());
     tokens.replace(
         tokens().stream()
             .flatMap(token -> restrict(token, mistaken.tokens.get(token.owner().name())))
@@ -134,11 +154,7 @@ public final class AccessList {
   void remove(BiPredicate<String, String> isGone) {
     tokens.replace(
         tokens().stream()
-            .filter(
-                token ->
-                    !isGone.test(
-                        token.owner().name(),
-                        Objects.requireNonNullElse(token.certificateSubject(), token.hex())))
+            .filter(token -> !isGone.test(token.owner().name(), asWritten(token)))
             .toList());
     grants =
         grants.stream()
@@ -148,6 +164,14 @@ public final class AccessList {
                         member -> !isGone.test(grant.rights().name(), member.name()),
                         grant.rights()))
             .toList();
+  }
+
+  /** A subject is not searched in its canonical form, which may have other names for its parts. */
+  private String asWritten(HashedToken token) {
+    TokenSettings written = Objects.requireNonNull(writtenTokens.get(token.owner().name()));
+    return token.certificateSubject() == null
+        ? token.hex()
+        : Objects.requireNonNull(written.certificateSubject());
   }
 
   /** Returns the grants and tokens, sorted by name. */

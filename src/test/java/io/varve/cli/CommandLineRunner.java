@@ -21,7 +21,11 @@ public record CommandLineRunner(Map<String, String> environment, boolean isTermi
   }
 
   Ended runWith(String input, String... arguments) {
-    var out = new ByteArrayOutputStream();
+    return runWith(input, new ByteArrayOutputStream(), arguments);
+  }
+
+  /** Runs a command whose output another thread can read from {@code out} meanwhile. */
+  public Ended runWith(String input, ByteArrayOutputStream out, String... arguments) {
     var err = new ByteArrayOutputStream();
     int code =
         Cli.run(

@@ -16,6 +16,7 @@ import io.varve.client.WatchEvent;
 import io.varve.client.WatchStream;
 import io.varve.web.Api;
 import io.varve.web.TokenFixture;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -25,8 +26,10 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -118,10 +121,13 @@ final class SharedAccessIT {
     return new Api(port).get("/v1/kv/pay/limit", "Authorization", "Bearer " + token).status();
   }
 
-  private Ended run(String token, String... command) {
+  private CommandLineRunner shell(String token) {
     return new CommandLineRunner(
-            Map.of("VARVE_URL", "http://127.0.0.1:" + port, "VARVE_TOKEN", token), false)
-        .run(command);
+        Map.of("VARVE_URL", "http://127.0.0.1:" + port, "VARVE_TOKEN", token), false);
+  }
+
+  private Ended run(String token, String... command) {
+    return shell(token).run(command);
   }
 
   @CanIgnoreReturnValue
@@ -158,6 +164,11 @@ final class SharedAccessIT {
 
   @Test
   void timeline_countsTheCommitsOfAllPrefixesOfTheTeam() {
+    assertThat(
+            new Api(port)
+                .get("/v1/timeline?prefix=web/", "Authorization", "Bearer " + memberOf("pay"))
+                .status())
+        .isEqualTo(403);
     for (int flushes = 0; flushes < 2; flushes++) {
       assertThat(
               new Api(port)
@@ -176,7 +187,7 @@ final class SharedAccessIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"text", "pretty", "json", "ndjson"})
-  void secret_isHiddenUntilItIsRevealed(String format) {
+  void secret_isHiddenUntilItIsRevealed(String format) throws IOException {
     String ada = memberOf("pay");
     String key = "pay/secrets/" + format;
     long first =
@@ -201,6 +212,19 @@ final class SharedAccessIT {
           .as(command)
           .contains("hunter");
     }
+    Path release = Files.createDirectory(directory.resolve("release-" + format));
+    Files.writeString(release.resolve(format), "hunter4");
+    assertThat(
+            run(
+                    ada,
+                    "apply",
+                    release.toString(),
+                    "--prefix=pay/secrets/",
+                    "--dry-run",
+                    "--output=" + format)
+                .out())
+        .doesNotContain("hunter")
+        .contains(key);
     for (String revert :
         List.of("--dry-run --commit " + (first + 1), "--prefix pay/ --revision " + first)) {
       assertThat(succeed(ada, ("revert --output " + format + " " + revert).split(" ")))
@@ -250,6 +274,40 @@ final class SharedAccessIT {
         .asString()
         .contains("grant:pay\tgroup pay\t")
         .doesNotContain("leaver");
+  }
+
+  @Test
+  void mistake_keepsNoRemovedCertificateIn() throws IOException {
+    String entry =
+        "    robot: {certificate-subject: \"emailAddress=robot@example.com,CN=robot\", roles:"
+            + " [reader]}\n";
+    write(SETTINGS.replace("  grants:", entry + "  grants:"));
+    await().until(() -> run("root", "access").out().contains("robot"));
+
+    write(SETTINGS + "    typo: {");
+
+    await().until(() -> server.getBean(AccessReloader.class).isFailing());
+    assertThat(run("root", "access").out()).contains("leaver").doesNotContain("robot");
+  }
+
+  @Test
+  void newSecretPrefix_appliesDespiteAMistake_andToARunningWatch() throws Exception {
+    var out = new ByteArrayOutputStream();
+    var watch = new FutureTask<>(() -> shell("leaver").runWith("", out, "watch", "--prefix=web/"));
+    Thread.ofPlatform().daemon().start(watch);
+    Callable<String> printedAfterAPut =
+        () -> {
+          succeed("root", "put", "web/title", "plain");
+          return out.toString(StandardCharsets.UTF_8);
+        };
+    await().until(printedAfterAPut, text -> text.contains("plain"));
+
+    write(SETTINGS.replace("[pay/secrets/]", "[web/]") + "    typo: {groups: [a], roles: [write]}");
+
+    await().until(printedAfterAPut, text -> text.contains("secret"));
+    assertThat(succeed("root", "whoami", "--output=json")).contains("pay/secrets/");
+    write(SETTINGS.replace("leaver:", "# leaver:"));
+    assertThat(watch.get().code()).isEqualTo(4);
   }
 
   @Test

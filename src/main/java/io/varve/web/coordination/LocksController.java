@@ -68,7 +68,7 @@ final class LocksController {
       ApiRequest request, HttpServletResponse response, @RequestBody LockJson.Acquire body)
       throws IOException {
     ResourceName lock = CoordinationCalls.writable(request, "lock", body.lock());
-    String owner = Objects.requireNonNullElse(body.owner(), request.caller().principal().name());
+    String owner = Objects.requireNonNullElse(body.owner(), request.caller().name());
     if (owner.length() > MAX_OWNER_CHARS) {
       throw StoreErrors.malformed(
           "owner", "This must be at most " + MAX_OWNER_CHARS + " characters.");

@@ -63,8 +63,8 @@ final class BackupErrors {
     return StoreErrors.of(
         ErrorCode.BACKUP_UNAVAILABLE,
         ("The backup of store %s is not encrypted, and a keyset is configured. Set"
-             + " varve.backup.allow-unencrypted until the plain objects have aged out, or set"
-             + " another varve.backup.url.")
+                + " varve.backup.allow-unencrypted until the plain objects have aged out, or set"
+                + " another varve.backup.url.")
             .formatted(storeId));
   }
 

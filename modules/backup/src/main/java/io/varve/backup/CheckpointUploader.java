@@ -222,14 +222,18 @@ final class CheckpointUploader {
 
   /**
    * A file with another key is uploaded again, or an old key would be needed for as long as the
-   * store keeps the file.
+   * store keeps the file. Throws {@code BACKUP_KEY_MISSING} if the keyset lacks that other key.
    */
   private boolean hasKey(StoreId storeId, BackupManifest.File file, String key) {
     if (!objects.encryption().isOn()) {
       return true;
     }
     advance();
-    return key.equals(keys.computeIfAbsent(file.sha256(), _ -> objects.keyOf(file.path(storeId))));
+    // Only a match is taken from the cache, so that a wrong keyset never passes for a rotation.
+    return key.equals(
+        keys.compute(
+            file.sha256(),
+            (_, known) -> key.equals(known) ? known : objects.keyOf(file.path(storeId))));
   }
 
   /**

@@ -201,6 +201,7 @@ public final class ContinuousBackup implements AutoCloseable {
 
   private void healAndUploadCheckpoint(MvccStore store, StoreBackup backup)
       throws InterruptedException {
+    backup.uploader.requireKeys(); // the keyset may have changed since the last round of the log
     if (isHealingDue(backup)) {
       // A pass that fails is repeated after the next listing, so that it cannot hold up
       // checkpoints.

@@ -166,8 +166,7 @@ final class LogUploader {
    * Throws {@code BACKUP_KEY_MISSING} unless this node can read the newest checkpoint and the end
    * of the log. No restore could use what such a node appended.
    */
-  @GuardedBy("this")
-  private void requireKeys() {
+  synchronized void requireKeys() {
     BackupEncryption encryption = objects.encryption();
     String primary = encryption.primaryKey();
     BackupCheckpoint newest =

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.Uncheck;
 import org.apache.commons.io.input.BrokenInputStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -142,6 +143,37 @@ final class EncryptedBackupTest {
 
     assertThat(source.backup().error()).contains("which is not in");
     assertThat(bucket()).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void keysetThatIsSwappedAroundACheckpoint_replacesNothing(boolean hasBegun) throws IOException {
+    runWith(keyset, false);
+    Map<Path, String> before = bucket();
+    String right = Files.readString(keyset);
+    Runnable swap = () -> Uncheck.get(() -> Files.writeString(keyset, Keyset.withNewKey(null)));
+    clock.advance(BackupFixture.INTERVAL);
+    source.backup().uploadLog();
+    before.keySet().retainAll(bucket().keySet());
+
+    if (hasBegun) {
+      source.onCall =
+          (call, path) -> {
+            if (call.equals("created") && path.contains(BackupCheckpoint.UPLOADING)) {
+              swap.run();
+            }
+          };
+    } else {
+      swap.run();
+    }
+    source.backup().uploadCheckpointIfDue();
+
+    assertThat(source.backup().error()).contains("which is not in");
+    assertThat(bucket()).containsAllEntriesOf(before);
+    source.onCall = (_, _) -> {};
+    Files.writeString(keyset, right);
+    runWith(keyset, false);
+    assertEncryptedAndRestorable();
   }
 
   @Test

@@ -340,7 +340,8 @@ public final class Cli {
   }
 
   private static int failed(Exception e, CommandContext context, ParseResult parsed) {
-    if (e instanceof VarveException && e.getCause() instanceof CommandException ofLogin) {
+    if (e instanceof VarveException failure
+        && CommandException.behind(failure) instanceof CommandException ofLogin) {
       return failed(ofLogin, context, parsed);
     }
     Exception cause =

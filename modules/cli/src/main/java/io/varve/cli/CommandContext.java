@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -83,6 +84,7 @@ final class CommandContext implements AutoCloseable {
   private @Nullable ConnectionSettings connection;
   private @Nullable VarveClient client;
   private @Nullable CallerInfo caller;
+  private long callerReadNanos;
 
   CommandContext(ShellEnvironment shell, @Nullable BackupCheck backupCheck) {
     this.shell = shell;
@@ -131,9 +133,11 @@ final class CommandContext implements AutoCloseable {
     return connection;
   }
 
+  /** Returns the caller as of the last second, so that a long command sees new secret prefixes. */
   CallerInfo caller() {
-    if (caller == null) {
+    if (caller == null || System.nanoTime() - callerReadNanos > TimeUnit.SECONDS.toNanos(1)) {
       caller = client().caller();
+      callerReadNanos = System.nanoTime();
     }
     return caller;
   }
@@ -175,7 +179,7 @@ final class CommandContext implements AutoCloseable {
 
   /** Returns the message of a failed call, with a remedy if the connection is at fault. */
   String explain(VarveException failure) {
-    if (failure.getCause() instanceof CommandException ofLogin) {
+    if (CommandException.behind(failure) instanceof CommandException ofLogin) {
       return String.valueOf(ofLogin.getMessage());
     }
     return connection == null

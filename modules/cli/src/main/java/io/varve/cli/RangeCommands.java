@@ -110,7 +110,6 @@ final class RangeCommands {
           @Nullable StorePoint after,
       @Option(names = "--limit", paramLabel = "N", description = "Exit after N commits.")
           @Nullable Long limit) {
-    Secrets secrets = reveal.of(context::caller);
     Watch watch = context.client().watch(range.scan(context));
     watch =
         after == null
@@ -120,7 +119,7 @@ final class RangeCommands {
     try (WatchStream events = watch.open()) {
       for (long left = limit == null ? Long.MAX_VALUE : limit; left > 0 && events.hasNext(); ) {
         if (events.next() instanceof WatchEvent.Commit commit) {
-          printer.one(CommandOutput.commit(commit, secrets));
+          printer.one(CommandOutput.commit(commit, reveal.of(context::caller)));
           left--;
         }
       }

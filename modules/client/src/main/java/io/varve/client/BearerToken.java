@@ -55,7 +55,7 @@ final class BearerToken {
             }
           } catch (IOException e) {
             if ("".equals(last.get())) {
-              throw new UncheckedIOException("Cannot read the token file " + file + ".", e);
+              throw new IllegalStateException("Cannot read the token file " + file + ".", e);
             }
           }
           return Objects.requireNonNull(last.get());
@@ -87,7 +87,9 @@ final class BearerToken {
   }
 
   private static VarveException missing(String why, @Nullable RuntimeException cause) {
-    Problem problem = Problem.of(0, Problem.NO_TOKEN, "Nothing was sent: " + why, false);
-    return new VarveException(problem, FailureKind.REFUSED, cause);
+    boolean isTemporary = cause instanceof UncheckedIOException;
+    Problem problem = Problem.of(0, Problem.NO_TOKEN, "Nothing was sent: " + why, isTemporary);
+    return new VarveException(
+        problem, isTemporary ? FailureKind.RETRYABLE : FailureKind.REFUSED, cause);
   }
 }

@@ -99,7 +99,7 @@ final class Response {
     String remedy =
         status() == HttpURLConnection.HTTP_ENTITY_TOO_LARGE
             ? " A proxy limits the size of requests. Raise its limit (client_max_body_size in"
-                  + " nginx), or call a node directly."
+                + " nginx), or call a node directly."
             : "";
     return Problem.of(
         status(),

@@ -783,7 +783,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
      * Sets a supplier for a token that may change over time. The supplier should be fast, because
      * the client calls it for every attempt, in the thread that makes the call. If the supplier
      * provides no valid token, the call fails with the code {@link Problem#NO_TOKEN}, and nothing
-     * is sent.
+     * is sent. A supplier that cannot reach its issuer should throw an {@link
+     * java.io.UncheckedIOException}, after which calls and watches try again.
      */
     public Builder token(Supplier<String> source) {
       token = BearerToken.from(source);

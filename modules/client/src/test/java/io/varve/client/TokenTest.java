@@ -101,6 +101,22 @@ final class TokenTest {
     assertThat(server.requests()).isEmpty();
   }
 
+  @Test
+  void source_thatCannotReachItsIssuer_isAskedAgain() {
+    server.raw("text/plain", "v");
+    Supplier<String> source =
+        () -> {
+          if (asked.incrementAndGet() == 1) {
+            throw new UncheckedIOException(new IOException("The issuer is away."));
+          }
+          return "token";
+        };
+    try (VarveClient client = client(source)) {
+      assertThat(client.get("k")).isPresent();
+    }
+    assertThat(server.requests().getFirst().header("Authorization")).contains("Bearer token");
+  }
+
   /** The first try may have been done, so a second that is not even sent does not tell. */
   @Test
   void source_thatFailsAfterALostResponse_leavesTheWriteUnknown() {
@@ -133,15 +149,7 @@ final class TokenTest {
     URI uri = server.uri();
     Path tokenFile = directory.resolve("token");
     Files.writeString(tokenFile, "first\n");
-    Supplier<String> token =
-        () -> {
-          try {
-            return Files.readString(tokenFile).strip();
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        };
-    try (var varve = VarveClient.builder(uri).token(token).build()) {
+    try (var varve = VarveClient.builder(uri).tokenFile(tokenFile).build()) {
       varve.get("k");
       Files.writeString(tokenFile, "second\n");
       varve.get("k");

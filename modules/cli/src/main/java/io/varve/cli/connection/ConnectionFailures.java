@@ -36,7 +36,7 @@ public final class ConnectionFailures {
       return message + " The server is " + url + (mayNeedTls ? "; it may need https://." : ".");
     } else if (failure instanceof UnauthenticatedException && connection.isSignedIn()) {
       return "The server does not accept your sign-in. Run varve login; the audit log has the"
-                 + " reason.";
+          + " reason.";
     } else if (failure instanceof UnauthenticatedException) {
       return connection.token() == null
           ? "The server at "

@@ -5,6 +5,7 @@ import io.varve.cli.output.ExitCode;
 import io.varve.client.VarveClient;
 import java.io.IOException;
 import java.io.Reader;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,9 +105,18 @@ public record ConnectionSettings(
     } else if (token != null) {
       builder.token(token);
     } else if (isSignedIn()) {
-      builder.token(login()::token);
+      builder.token(this::tokenOfLogin);
     }
     return builder.discoverNodes(discoversNodes).build();
+  }
+
+  /** An outage must not end a watch, and the client retries only after an I/O failure. */
+  private String tokenOfLogin() {
+    try {
+      return login().token();
+    } catch (CommandException e) {
+      throw e.exitCode() == ExitCode.UNAVAILABLE ? new UncheckedIOException(new IOException(e)) : e;
+    }
   }
 
   /** Returns the sign-in to this server, which may not have happened yet. */

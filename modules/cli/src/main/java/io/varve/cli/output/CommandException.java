@@ -1,5 +1,8 @@
 package io.varve.cli.output;
 
+import io.varve.client.VarveException;
+import org.jspecify.annotations.Nullable;
+
 /** Thrown when a command fails. The message is for the person who typed the command. */
 public final class CommandException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -9,6 +12,15 @@ public final class CommandException extends RuntimeException {
   public CommandException(ExitCode exitCode, String message) {
     super(message);
     this.exitCode = exitCode;
+  }
+
+  /** Returns the failure of the sign-in that has caused a failed call, or null. */
+  public static @Nullable CommandException behind(VarveException failure) {
+    Throwable cause = failure.getCause();
+    while (cause != null && !(cause instanceof CommandException)) {
+      cause = cause.getCause();
+    }
+    return (CommandException) cause;
   }
 
   public ExitCode exitCode() {

@@ -37,7 +37,7 @@ public enum ExitCode {
   public static ExitCode of(Throwable failure) {
     return switch (failure) {
       case CommandException own -> own.exitCode();
-      case VarveException e when e.code().equals(Problem.NO_TOKEN) -> USAGE;
+      case VarveException e when e.code().equals(Problem.NO_TOKEN) && !e.retryable() -> USAGE;
       case VarveException e -> ofStatus(e.status());
       // An IOException here concerns a file or the output, because a failed call is a
       // VarveException.
