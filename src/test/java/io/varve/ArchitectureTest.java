@@ -289,6 +289,17 @@ final class ArchitectureTest {
                   "web.data",
                   "web.openapi")),
           Map.entry(
+              "web.reports",
+              Set.of(
+                  "model",
+                  "store",
+                  "security.access",
+                  "web.http",
+                  "web.request",
+                  "web.auth",
+                  "web.data",
+                  "web.openapi")),
+          Map.entry(
               "web.watch",
               Set.of(
                   "model",

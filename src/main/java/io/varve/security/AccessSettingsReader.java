@@ -52,10 +52,19 @@ public final class AccessSettingsReader {
     ConfigurableEnvironment read;
     try {
       read = readAgain();
+      Map<Resource, String> texts = textsOf(read);
+      if (!texts.equals(parsedTexts)) {
+        // A file may have been replaced since it was parsed, and a broken text must not be kept.
+        read = readAgain();
+        parsedTexts = texts;
+      }
     } catch (RuntimeException e) {
       return new AccessReloader.Reading.Unparsable(e, removedWords());
     }
-    parsedTexts = textsOf(read);
+    return parsed(read);
+  }
+
+  private static AccessReloader.Reading parsed(ConfigurableEnvironment read) {
     return new AccessReloader.Reading.Parsed(
         bind(read, new IgnoreErrorsBindHandler()),
         () -> {

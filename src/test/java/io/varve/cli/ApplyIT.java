@@ -279,7 +279,8 @@ final class ApplyIT {
 
     report("app", Report.State.RESTART);
 
-    assertThat(run("instances", "--prefix", prefix).out()).startsWith("token:app\tone\tRESTART");
+    assertThat(run("instances", "--prefix", prefix).out())
+        .startsWith("caller: token:app  instance: one  state: RESTART");
     assertThat(client("stranger").reports().list(Scan.all()).reports()).isEmpty();
     assertThatThrownBy(() -> report("stranger", Report.State.APPLIED))
         .hasMessageContaining("FORBIDDEN");

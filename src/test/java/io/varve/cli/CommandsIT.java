@@ -602,12 +602,12 @@ final class CommandsIT {
           ndjson | {'key':'no/1','value':''};{'done':true,'entries':2}    | counts 2 entries
           ndjson | {'done':true,'entries':0};{'key':'no/1','value':''}    | continues after
           ndjson | {'key':'no/1','value':'','ttl':'PT1S'}                 | ttl is unknown
-          ndjson | {'key':'no/1','value':'','value':'x'}                  | Duplicate
+          ndjson | {'key':'no/1','value':'','value':'x'}                  | duplicate member
           ndjson | {'key':'no/1','revision':4}                            | value is missing
           ndjson | {'key':'no/1','value':'','expiresAt':5}                | must be a string
           ndjson | {'key':'no/1','value':'','expiresAt':''}               | cannot be read
           ndjson | {'key':'no/1','value':{'base64':'','hex':'00'}}        | must be a string or
-          ndjson | [{'key':'no/1','value':''}                             | end-of-input
+          ndjson | [{'key':'no/1','value':''}                             | ends too early
           csv    | key,value;no/1,x;                                      | no end mark after 1
           csv    | key,value;no/1,x;,done: 2 entries;                     | counts 2 entries
           csv    | key;no/1;                                              | name each column
@@ -616,7 +616,7 @@ final class CommandsIT {
           etcd   | {'more':true,'kvs':[{'key':'bm8vMQ=='}]}               | there are more
           etcd   | {'header':{},'count':500}                              | 0 of 500 keys
           etcd   | {'kvs':[{'key':'bm8vMQ=='},{'key':'bm8vMg=='}]}        | --keys-only
-          etcd   | {'kvs':[{'key':'bm8vMQ=='}]                            | end-of-input
+          etcd   | {'kvs':[{'key':'bm8vMQ=='}]                            | ends too early
           etcd   | {'kvs':[{'value':'eA=='}],'count':1}                   | key is missing
           etcd   | {'node':{'key':'/no/1','value':'x'}}                   | node is unknown
           etcd   | {'header':{}};{'kvs':[{'key':'bm8vMQ=='}]}             | continues after

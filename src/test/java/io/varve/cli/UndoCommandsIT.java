@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
@@ -107,15 +108,18 @@ final class UndoCommandsIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"del --prefix asked/", "revert --prefix asked/ --revision 0"})
-  void changeOfManyKeys_onATerminal_showsThemAndAsks(String command) {
+  @CsvSource({
+    "del --prefix asked/, '  asked/a\n  asked/b\n'",
+    "revert --prefix asked/ --revision 0, '  - asked/a\t1\n  - asked/b\t2\n'"
+  })
+  void changeOfManyKeys_onATerminal_showsThemAndAsks(String command, String shown) {
     client.put("asked/a", "1");
     client.put("asked/b", "2");
     var terminal = new CommandLineRunner(shell.environment(), true);
 
     Ended refused = terminal.runWith("n\n", command.split(" ", -1));
 
-    assertThat(refused.err()).contains("  asked/a\n  asked/b\n", "2 keys", "Nothing was changed");
+    assertThat(refused.err()).contains(shown, "2 keys", "Nothing was changed");
     assertThat(client.count(Scan.prefix("asked/"))).isEqualTo(2);
     assertThat(terminal.runWith("y\n", command.split(" ", -1)).code()).isZero();
     assertThat(client.count(Scan.prefix("asked/"))).isZero();

@@ -132,9 +132,9 @@ final class AccessReloaderIT {
       awaitStatus(api, "one", 401);
       assertThat(failures(api, "two")).isZero();
 
-      String broken = "varve:\n  security:\n    tokens:\n  secret-text: [\n";
+      String broken = yaml("two") + "  secret-text: [\n";
       for (String mistake :
-          new String[] {yaml("two", "one").replace("sha256", "sha265"), broken, "varve: {}\n"}) {
+          new String[] {yaml("two", "one").replace("roles", "rolse"), broken, "varve: {}\n"}) {
         double before = failures(api, "two");
         replace(file, mistake);
         await().atMost(PATIENCE).until(() -> failures(api, "two") > before + 1);
@@ -145,8 +145,8 @@ final class AccessReloaderIT {
       assertThat(status(api, "two")).isEqualTo(401);
     }
     assertThat(output.getAll())
-        .containsOnlyOnce("varve.security.tokens.two.sha265 is not known")
-        .containsOnlyOnce("The configuration files cannot be read")
+        .containsOnlyOnce("varve.security.tokens.two.rolse is not known")
+        .containsOnlyOnce("A configuration file has a syntax error")
         .containsOnlyOnce("The settings have no token.")
         .contains("the token settings are valid again")
         .doesNotContain("secret-text", sha256("one"));

@@ -57,8 +57,11 @@ final class TokenAuthenticatorTest {
 
   @Test
   void token_opensNothingFromItsEndOn() {
-    TokenAuthenticator tokens = known(token("one", NOON.plusSeconds(1)));
-    assertThat(owner(tokens, "one")).isEqualTo("one");
+    // The refusal names the entry for the audit log, so here the name differs from the token.
+    Principal app = token("app", null).owner();
+    TokenAuthenticator tokens =
+        known(new HashedToken(token("one", null).sha256(), app, NOON.plusSeconds(1)));
+    assertThat(owner(tokens, "one")).isEqualTo("app");
     now.set(NOON.plusSeconds(1));
     assertUnknown(tokens, "one");
   }

@@ -169,7 +169,7 @@ final class TokenSettingsTest {
     assertThat(refusal(token("admin,metrics", List.of("a/"), null)))
         .hasMessage(
             start
-                + "limits the keys of a token, but the roles of that token give no access to"
+                + "limits the keys of a caller, but the roles of that caller give no access to"
                 + " keys.");
   }
 
@@ -177,9 +177,9 @@ final class TokenSettingsTest {
   void writePrefixesWithoutSense_areRefused() {
     String start = "The setting varve.security.tokens.app.write-prefixes ";
     assertThat(refusal(token("reader", null, List.of("a/"))))
-        .hasMessage(start + "needs the role writer, which the token lacks.");
+        .hasMessage(start + "needs the role writer, which the caller lacks.");
     assertThat(refusal(token("writer", List.of("a/"), List.of("a/b", "a"))))
-        .hasMessage(start + "has a prefix outside of the prefixes that the token may read.");
+        .hasMessage(start + "has a prefix outside of the prefixes that the caller may read.");
     assertThat(refusal(token("writer", null, List.of())))
         .hasMessage(start + "is present but empty.");
   }

@@ -137,11 +137,12 @@ final class EncryptedBackupTest {
   void keysetThatIsSwappedWhileTheServerRuns_appendsNothing() throws IOException {
     runWith(keyset, false);
     Map<Path, String> before = bucket();
+    String id = Files.readString(keyset).replaceAll("(?s).*\"keyId\": ?(\\d+).*", "$1");
 
     Files.writeString(keyset, Keyset.withNewKey(null));
     write();
 
-    assertThat(source.backup().error()).contains("which is not in");
+    assertThat(source.backup().error()).contains("(keyId " + id + "), which is not in");
     assertThat(bucket()).isEqualTo(before);
   }
 

@@ -160,8 +160,8 @@ final class CoordinationCalls {
 
   /**
    * Releases a lease, and never throws. The first attempt runs in the calling thread, even if that
-   * thread is interrupted. If the attempt fails, the client retries in the background until the
-   * lease would have expired.
+   * thread is interrupted, and is repeated there if an interrupt breaks it. After any other
+   * failure, the client retries in the background until the lease would have expired.
    *
    * @param release makes one attempt with the given timeout; must be idempotent
    * @return the result of the first attempt, or true if the first attempt failed
@@ -171,12 +171,25 @@ final class CoordinationCalls {
     try {
       return release.test(CLEANUP_TIMEOUT);
     } catch (VarveException e) {
-      retry(lease, release, e, nanoTime());
+      wasInterrupted |= Thread.interrupted();
+      if (TransportFailures.isOfInterrupt(e)) {
+        attemptAgain(lease, release, nanoTime());
+      } else {
+        retry(lease, release, e, nanoTime());
+      }
       return true;
     } finally {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();
       }
+    }
+  }
+
+  private void attemptAgain(Duration lease, Predicate<Duration> release, long startNanos) {
+    try {
+      boolean unused = release.test(CLEANUP_TIMEOUT);
+    } catch (VarveException e) {
+      retry(lease, release, e, startNanos);
     }
   }
 
@@ -189,14 +202,7 @@ final class CoordinationCalls {
           transport
               .leaseThreads()
               .sendAfter(
-                  pauseNanos(lease, failure),
-                  () -> {
-                    try {
-                      boolean unusedResult = release.test(CLEANUP_TIMEOUT);
-                    } catch (VarveException e) {
-                      retry(lease, release, e, startNanos);
-                    }
-                  });
+                  pauseNanos(lease, failure), () -> attemptAgain(lease, release, startNanos));
     }
   }
 }

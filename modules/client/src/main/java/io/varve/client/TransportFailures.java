@@ -3,6 +3,7 @@ package io.varve.client;
 import java.io.EOFException;
 import java.net.ConnectException;
 import java.net.SocketException;
+import java.nio.channels.ClosedChannelException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,18 @@ final class TransportFailures {
     return failure instanceof SSLHandshakeException
         && !(failure.getCause() instanceof EOFException
             || failure.getCause() instanceof SocketException);
+  }
+
+  /**
+   * Returns whether an interrupt has broken a request. An interrupt can close a channel even after
+   * its thread has caught the {@link InterruptedException}, and so without a flag.
+   */
+  static boolean isOfInterrupt(VarveException failure) {
+    Throwable cause = failure.getCause();
+    while (cause != null && !(cause instanceof ClosedChannelException)) {
+      cause = cause.getCause();
+    }
+    return cause != null || failure.code().equals(Problem.INTERRUPTED);
   }
 
   static VarveException interrupted(String what, Throwable cause) {

@@ -152,4 +152,22 @@ final class LeaseTest {
     server.lose();
     assertThatThrownBy(client.queue("q")::consumer).isInstanceOf(VarveException.class);
   }
+
+  @Test
+  void release_thatAnInterruptBreaks_isRepeatedBeforeItReturns() throws InterruptedException {
+    Thread holder = Thread.currentThread();
+    try (var server = new ScriptedServer();
+        VarveClient client = VarveClient.connect(server.uri())) {
+      server
+          .json(200, "{'acquired':true,'token':7,'waitedMs':0}")
+          .then(_ -> holder.interrupt())
+          .json(200, "{'released':true}");
+
+      client.lock("report").acquire().close();
+
+      assertThat(Thread.interrupted()).isTrue();
+      assertThat(server.asked())
+          .containsExactly("POST /v1/locks/acquire", "POST /v1/locks/release");
+    }
+  }
 }

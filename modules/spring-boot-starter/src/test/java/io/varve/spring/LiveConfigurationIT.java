@@ -13,10 +13,13 @@ import io.varve.spring.config.VarveConfigAutoConfiguration;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,7 +45,9 @@ import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -55,6 +60,7 @@ import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /** Changes of imported keys reach a running application. */
 @ExtendWith(SharedServer.Resolver.class)
@@ -154,6 +160,64 @@ final class LiveConfigurationIT {
     }
   }
 
+  /** Its setters and its init method give another result on a used object. */
+  @ConfigurationProperties("routes")
+  static final class Routes {
+    private final List<String> allowed = new ArrayList<>();
+    private final List<String> urls = new ArrayList<>();
+    private final Map<String, String> paths = new LinkedHashMap<>();
+    private String host = "old";
+    private @Nullable String url;
+    private int calls;
+
+    @PostConstruct
+    void init() {
+      url = url == null ? "http://" + host : url;
+      urls.add(url);
+    }
+
+    public void setHost(String host) {
+      this.host = host;
+    }
+
+    public void setAllowed(List<String> names) {
+      allowed.addAll(names);
+    }
+
+    public Map<String, String> getPaths() {
+      return paths;
+    }
+  }
+
+  @ConfigurationProperties("hidden")
+  static final class Hidden extends Shop {
+    private final AtomicLong doubled = new AtomicLong();
+
+    @PostConstruct
+    void init() {
+      doubled.set(2L * getLimit());
+    }
+  }
+
+  /** Reads its properties once, in ways that a running application does not repeat. */
+  static class Once {
+    Once(Environment environment, @Value("#{${half:1} * 2}") int whole) throws IOException {
+      var _ = Binder.get(environment).bind("pools", Map.class);
+      if (environment.containsProperty("outage")) {
+        throw new ConnectException();
+      }
+    }
+
+    @Scheduled(cron = "${cron:-}")
+    void report() {}
+
+    @Bean
+    @ConditionalOnProperty("feature")
+    Object feature(@Value("${feature-url}") String url) {
+      return url;
+    }
+  }
+
   @ConfigurationProperties("mail")
   record Mail(@DefaultValue("1s") Duration timeout) {}
 
@@ -184,6 +248,9 @@ final class LiveConfigurationIT {
     ConfigurationPropertiesRebinderAutoConfiguration.class
   })
   static class WithCloud {}
+
+  @EnableAutoConfiguration
+  static class Everything {}
 
   LiveConfigurationIT(SharedServer server) {
     this.server = server;
@@ -510,6 +577,61 @@ final class LiveConfigurationIT {
   }
 
   @Test
+  void bean_equalsANewOne_andKeepsItsOwnState() {
+    put("app/application.yml", "routes: {allowed: [ann, eve], paths: {a: x, b: y}}");
+    start(false, "spring.main.sources=" + Routes.class.getName());
+    Routes routes = bean(Routes.class);
+    routes.calls++;
+
+    awaitInForce(
+        put("app/application.yml", "routes: {host: new, allowed: [ann], paths: {a: x, b: y}}"));
+    awaitInForce(
+        put("app/application.yml", "routes: {host: new, allowed: [ann], paths: {b: y, a: x}}"));
+
+    assertThat(routes.allowed).containsExactly("ann");
+    assertThat(routes.urls).containsExactly("http://new");
+    assertThat(routes.paths.keySet()).containsExactly("b", "a");
+    assertThat(routes.calls).isOne();
+    assertThat(info().get("restartBecause")).isNull();
+  }
+
+  @Test
+  void randomEntryOfAMap_outlastsAChangeOfAnotherEntry() {
+    put("app/shop/prices/tea", "${random.int}");
+    start(false);
+    Integer tea = shop().getPrices().get("tea");
+
+    awaitInForce(put("app/shop/prices/milk", "2"));
+
+    assertThat(shop().getPrices()).containsEntry("tea", tea).containsEntry("milk", 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"hidden.limit", "pools.size"})
+  void useThatCannotBeRepeated_needsARestart(String name) {
+    start(false, "spring.main.sources=" + Once.class.getName() + "," + Hidden.class.getName());
+
+    awaitInForce(put("app/" + name, "5"));
+
+    assertThat(info().get("restartBecause")).asString().contains(name);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cron, 0 1 * * *, ${cron}",
+    "half, many, ${half}",
+    "feature, true, ${feature-url}",
+    "spring.main.lazy-initialization, maybe, Loading",
+    "spring.autoconfigure.exclude, java.lang.String, definitions"
+  })
+  void valueThatWouldStopAStart_isRejected_althoughOnlyAStartUsesIt(
+      String name, String value, String reason) {
+    start(false, "spring.main.sources=" + Once.class.getName() + "," + Everything.class.getName());
+
+    assertThat(awaitRejection(put("app/" + name, value))).contains(reason);
+  }
+
+  @Test
   void runningCall_holdsUpNoChange() throws Exception {
     start(true, "spring.main.sources=" + Job.class.getName());
     var started = new Semaphore(0);
@@ -568,13 +690,44 @@ final class LiveConfigurationIT {
   }
 
   @Test
-  void fallback_doesNotBringBackAnOldSecret() {
-    put("app/password", "ENC(old)");
+  void outageAtAStart_isNotHeldAgainstAPresentOnWhichAnInstanceRuns() {
     String withFallback = tagAsFallback();
-    put("app/password", "ENC(new)");
+    put("app/shop/limit", "6");
+    start(false, withFallback);
+    await().until(() -> !varve.reports().list(Scan.prefix(root)).reports().isEmpty());
+
+    try (var _ = context) {
+      assertThatThrownBy(
+              () ->
+                  start(
+                      false,
+                      withFallback,
+                      "outage=on",
+                      "spring.main.sources=" + Once.class.getName()))
+          .hasRootCauseInstanceOf(ConnectException.class);
+      start(false, withFallback);
+    }
+
+    assertThat(shop().getLimit()).isEqualTo(6);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          password               | ENC(old)                  | ENC(new)
+          application.yml        | {a: ENC(one), b: ENC(two)} | {b: ENC(one), a: ENC(two)}
+          application.properties | a={cipher}00\\;  11        | a={cipher}00\\;  22
+          application.yml        | a: ENC(one)               | a: [ENC(two)
+          """)
+  void fallback_doesNotBringBackAnOldSecret(String key, String old, String rotated) {
+    put("app/" + key, old.replace(';', '\n'));
+    String withFallback = tagAsFallback();
+    put("app/" + key, rotated.replace(';', '\n'));
     put("app/shop/limit", "many");
 
     assertThatThrownBy(() -> start(false, withFallback))
-        .hasMessageContaining("app/password has changed");
+        .hasMessageContaining("app/" + key + " has changed");
   }
 }

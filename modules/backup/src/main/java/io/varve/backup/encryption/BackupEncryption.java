@@ -155,10 +155,11 @@ public record BackupEncryption(@Nullable Path keysetFile, boolean allowsUnencryp
     if (key == null) {
       throw StoreErrors.of(
           ErrorCode.BACKUP_KEY_MISSING,
-          "%s is encrypted with the key %s, %s. Name a keyset with that key in varve.backup.keyset-file (--keyset-file)."
+          "%s is encrypted with the key %s (keyId %s), %s. Name a keyset with that key in varve.backup.keyset-file (--keyset-file)."
               .formatted(
                   what,
                   header.key(),
+                  Keyset.idOf(header.key()),
                   keysetFile == null
                       ? "and no keyset is configured"
                       : "which is not in " + keysetFile));

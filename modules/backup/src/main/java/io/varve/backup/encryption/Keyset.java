@@ -74,13 +74,18 @@ public record Keyset(String primary, Map<String, StreamingAead> keys) {
     try {
       KeysetHandle.Builder keys =
           existing == null ? KeysetHandle.newBuilder() : KeysetHandle.newBuilder(parse(existing));
-      keys.addEntry(
-          KeysetHandle.generateEntryFromParameters(PARAMETERS).withRandomId().makePrimary());
+      AesGcmHkdfStreamingKey key = keyOf(KeysetHandle.generateNew(PARAMETERS, RegistryConfiguration.get()).getPrimary());
+      keys.addEntry(KeysetHandle.importKey(key).withFixedId(idOf(fingerprint(key))).makePrimary());
       return TinkJsonProtoKeysetFormat.serializeKeyset(
           keys.build(), RegistryConfiguration.get(), InsecureSecretKeyAccess.get());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("Cannot generate a key.", e);
     }
+  }
+
+  /** Returns the {@code keyId} that a new key gets, by which an operator finds it in a file. */
+  static int idOf(String fingerprint) {
+    return HexFormat.fromHexDigits(fingerprint, 0, 7);
   }
 
   private static KeysetHandle parse(Path file) {

@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
 
 /** Iterates over the entries to import and counts them, so that an error names the entry. */
 public final class CountingEntryIterator implements Iterator<VarveOperation.Put> {
@@ -52,12 +53,20 @@ public final class CountingEntryIterator implements Iterator<VarveOperation.Put>
       return step.get();
     } catch (CommandException e) { // from the store that is read
       throw e;
-    } catch (StreamReadException _) { // its message may quote a value
-      throw new CommandException(
-          ExitCode.USAGE, "Entry " + (count + 1) + " cannot be read: it is not valid JSON.");
     } catch (RuntimeException e) {
       throw new CommandException(
-          ExitCode.USAGE, "Entry " + (count + 1) + " cannot be read: " + e.getMessage());
+          ExitCode.USAGE, "Entry " + (count + 1) + " cannot be read: " + reason(e));
     }
+  }
+
+  /** The message of a parser is not used, because it may quote a value. */
+  private static String reason(RuntimeException failure) {
+    return switch (failure) {
+      case UnexpectedEndOfInputException _ -> "the input ends too early.";
+      case StreamReadException e when e.getOriginalMessage().startsWith("Duplicate") ->
+          "it has a duplicate member.";
+      case StreamReadException _ -> "it is not valid JSON.";
+      default -> String.valueOf(failure.getMessage());
+    };
   }
 }

@@ -1,10 +1,12 @@
 package io.varve.spring.config;
 
 import java.lang.reflect.Executable;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,12 @@ import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.expression.ParserContext;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.expression.spel.support.SimpleEvaluationContext;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.validation.FieldError;
@@ -31,28 +39,83 @@ import org.springframework.validation.ObjectError;
  * part of the application sees such a value.
  */
 record BeanCheck(ConfigurableListableBeanFactory beans, PropertiesBinder binder) {
-  /** Checks the log levels, each {@code @ConfigurationProperties} and each {@code @Value}. */
-  void check(ConfigurationChange change) throws InvalidConfigurationException {
+  /**
+   * Checks the log levels, and each {@code @ConfigurationProperties}, {@code @Value} and
+   * {@code @Scheduled} of the beans with these names.
+   */
+  void check(ConfigurationChange change, Predicate<String> names)
+      throws InvalidConfigurationException {
     LogLevels unused = LogLevels.of(change.after());
     for (PropertiesBean bean : PropertiesBean.affectedBy(change, beans)) {
-      RuntimeException failure = newFailure(change, environment -> binder.bind(bean, environment));
+      RuntimeException failure =
+          names.test(bean.name())
+              ? newFailure(change, environment -> binder.bind(bean, environment))
+              : null;
       if (failure != null) {
         throw new InvalidConfigurationException(explain(failure, bean));
       }
     }
-    for (String name : beans.getBeanDefinitionNames()) {
+    for (String name : Stream.of(beans.getBeanDefinitionNames()).filter(names).toList()) {
       for (TypeDescriptor target : valuesOf(name)) {
         if (newFailure(change, environment -> convert(target, environment)) != null) {
-          throw new InvalidConfigurationException(
-              "The bean "
-                  + name
-                  + " cannot bind "
-                  + withoutDefaults(textOf(target))
-                  + " as "
-                  + target.getResolvableType()
-                  + ".");
+          throw cannotBind(name, textOf(target), target.getResolvableType().toString());
         }
       }
+      checkSchedules(name, change);
+    }
+  }
+
+  /** Checks that each {@code @Value} of the beans with these names has its properties. */
+  void requirePlaceholders(ConfigurableEnvironment environment, Predicate<String> names)
+      throws InvalidConfigurationException {
+    for (String name : Stream.of(beans.getBeanDefinitionNames()).filter(names).toList()) {
+      for (TypeDescriptor target : valuesOf(name)) {
+        if (!beans.getBeanDefinition(name).isLazyInit()
+            && failure(each -> each.resolveRequiredPlaceholders(textOf(target)), environment)
+                != null) {
+          throw cannotBind(name, textOf(target), target.getResolvableType().toString());
+        }
+      }
+    }
+  }
+
+  private static InvalidConfigurationException cannotBind(String bean, String text, String type) {
+    return new InvalidConfigurationException(
+        "The bean %s cannot bind %s as %s.".formatted(bean, withoutDefaults(text), type));
+  }
+
+  private void checkSchedules(String beanName, ConfigurationChange change)
+      throws InvalidConfigurationException {
+    Class<?> type = declaredClassOf(beanName);
+    for (Method method :
+        type == null ? new Method[0] : ReflectionUtils.getUniqueDeclaredMethods(type)) {
+      for (Scheduled schedule : method.getAnnotationsByType(Scheduled.class)) {
+        checkSchedule(beanName, schedule.cron(), change, CronExpression::parse);
+        for (String interval :
+            List.of(
+                schedule.fixedDelayString(),
+                schedule.fixedRateString(),
+                schedule.initialDelayString())) {
+          checkSchedule(beanName, interval, change, DurationFormatterUtils::detectAndParse);
+        }
+      }
+    }
+  }
+
+  private void checkSchedule(
+      String beanName, String text, ConfigurationChange change, Consumer<String> parser)
+      throws InvalidConfigurationException {
+    Consumer<ConfigurableEnvironment> trial =
+        environment -> {
+          String resolved = environment.resolveRequiredPlaceholders(text);
+          if (!resolved.isEmpty()
+              && !resolved.contains("#{")
+              && !resolved.equals(Scheduled.CRON_DISABLED)) {
+            parser.accept(resolved);
+          }
+        };
+    if (newFailure(change, trial) != null) {
+      throw cannotBind(beanName, text, "a schedule");
     }
   }
 
@@ -81,10 +144,20 @@ record BeanCheck(ConfigurableListableBeanFactory beans, PropertiesBinder binder)
     }
   }
 
-  /** An expression is not evaluated, because it may call other beans. */
+  /**
+   * An annotation's own expression is evaluated without beans and classes, so that it has no
+   * effects. If it needs them, it fails with the old values too.
+   */
   private void convert(TypeDescriptor target, ConfigurableEnvironment environment) {
     String text = environment.resolveRequiredPlaceholders(textOf(target));
-    if (!text.contains("#{")) {
+    if (textOf(target).startsWith("#{")) {
+      Object value =
+          new SpelExpressionParser()
+              .parseExpression(text, ParserContext.TEMPLATE_EXPRESSION)
+              .getValue(
+                  SimpleEvaluationContext.forReadOnlyDataBinding().withInstanceMethods().build());
+      beans.getTypeConverter().convertIfNecessary(value, target.getType(), target);
+    } else if (!text.contains("#{")) {
       beans.getTypeConverter().convertIfNecessary(text, target.getType(), target);
     }
   }
@@ -100,17 +173,12 @@ record BeanCheck(ConfigurableListableBeanFactory beans, PropertiesBinder binder)
   /** Returns the fields, parameters and setters of a bean that have {@code @Value}. */
   List<TypeDescriptor> valuesOf(String beanName) {
     List<TypeDescriptor> points = new ArrayList<>();
-    Class<?> type =
-        beans.getMergedBeanDefinition(beanName).isAbstract()
-                || beans.containsBean(ScopedProxyUtils.getTargetBeanName(beanName))
-            ? null
-            : beans.getType(beanName, false);
     if (beans.getMergedBeanDefinition(beanName) instanceof RootBeanDefinition definition
         && definition.getResolvedFactoryMethod() != null) {
       addParameters(definition.getResolvedFactoryMethod(), points);
     }
-    if (type != null && !type.getName().startsWith("org.springframework.")) {
-      Class<?> declared = ClassUtils.getUserClass(type);
+    Class<?> declared = declaredClassOf(beanName);
+    if (declared != null) {
       Stream.of(declared.getDeclaredConstructors())
           .forEach(constructor -> addParameters(constructor, points));
       ReflectionUtils.doWithFields(
@@ -125,6 +193,18 @@ record BeanCheck(ConfigurableListableBeanFactory beans, PropertiesBinder binder)
                   || method.isAnnotationPresent(Value.class));
     }
     return points;
+  }
+
+  /** Returns null for a bean of Spring itself, or for a definition that only stands for another. */
+  private @Nullable Class<?> declaredClassOf(String beanName) {
+    Class<?> type =
+        beans.getMergedBeanDefinition(beanName).isAbstract()
+                || beans.containsBean(ScopedProxyUtils.getTargetBeanName(beanName))
+            ? null
+            : beans.getType(beanName, false);
+    return type == null || type.getName().startsWith("org.springframework.")
+        ? null
+        : ClassUtils.getUserClass(type);
   }
 
   private static void addParameters(Executable executable, List<TypeDescriptor> points) {

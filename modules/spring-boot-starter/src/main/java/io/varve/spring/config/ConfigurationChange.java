@@ -1,5 +1,7 @@
 package io.varve.spring.config;
 
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -13,9 +15,13 @@ import org.springframework.core.env.ConfigurableEnvironment;
  *
  * @param names the names of the properties whose values differ, including properties that change
  *     through a placeholder
+ * @param moved the stored properties whose order differs, which matters only to a map
  */
 record ConfigurationChange(
-    ConfigurableEnvironment before, ConfigurableEnvironment after, Set<String> names) {
+    ConfigurableEnvironment before,
+    ConfigurableEnvironment after,
+    Set<String> names,
+    Set<String> moved) {
   static ConfigurationChange of(ConfigurableEnvironment before, ConfigurableEnvironment after) {
     var old = new EffectiveProperties(before);
     var next = new EffectiveProperties(after);
@@ -26,16 +32,50 @@ record ConfigurationChange(
             Objects.equals(old.valueOf(name), next.valueOf(name))
                 && (old.names().contains(name) == next.names().contains(name)
                     || !next.isStored(name)));
-    return new ConfigurationChange(before, after, names);
+    return new ConfigurationChange(
+        before, after, names, moved(old.storedNames(), next.storedNames()));
+  }
+
+  private static Set<String> moved(Set<String> old, Set<String> next) {
+    Iterator<String> places = next.stream().filter(old::contains).iterator();
+    Set<String> moved = new TreeSet<>();
+    for (String name : old) {
+      if (next.contains(name) && !name.equals(places.next())) {
+        moved.add(name);
+      }
+    }
+    return moved;
+  }
+
+  boolean isEmpty() {
+    return names.isEmpty() && moved.isEmpty();
+  }
+
+  /** Whether a property below {@code prefix} has changed or moved. */
+  boolean affects(String prefix) {
+    return !below(prefix).isEmpty() || !below(prefix, moved).isEmpty();
+  }
+
+  List<ConfigurationPropertyName> removedBelow(String prefix) {
+    var next = new EffectiveProperties(after);
+    return below(
+        prefix,
+        names.stream()
+            .filter(name -> !next.names().contains(name) || next.valueOf(name) == null)
+            .toList());
   }
 
   ConfigurationChange reversed() {
-    return new ConfigurationChange(after, before, names);
+    return new ConfigurationChange(after, before, names, moved);
   }
 
   /** Returns the changed properties below {@code prefix}. */
   List<ConfigurationPropertyName> below(String prefix) {
-    return names.stream()
+    return below(prefix, names);
+  }
+
+  private static List<ConfigurationPropertyName> below(String prefix, Collection<String> all) {
+    return all.stream()
         .map(EffectiveProperties::nameOf)
         .filter(ConfigurationPropertyName.of(prefix)::isAncestorOf)
         .toList();

@@ -1,10 +1,10 @@
 package io.varve.spring.config;
 
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -28,7 +28,7 @@ final class EffectiveProperties {
 
   private final ConfigurableEnvironment listed;
   private final Set<String> names = new HashSet<>();
-  private final Set<String> storedNames = new TreeSet<>();
+  private final Set<String> storedNames = new LinkedHashSet<>();
 
   EffectiveProperties(ConfigurableEnvironment environment) {
     listed =
@@ -57,6 +57,11 @@ final class EffectiveProperties {
 
   Set<String> names() {
     return names;
+  }
+
+  /** The names of the properties in Varve, in the order of their sources. */
+  Set<String> storedNames() {
+    return storedNames;
   }
 
   /** Returns the value with its placeholders resolved, or null. */
@@ -100,7 +105,7 @@ final class EffectiveProperties {
    * external file sets them too.
    */
   List<String> shadowed() {
-    return storedNames.stream().filter(name -> !isStored(name)).toList();
+    return storedNames.stream().filter(name -> !isStored(name)).sorted().toList();
   }
 
   private @Nullable ConfigurationPropertySource sourceOf(ConfigurationPropertyName name) {

@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ApplicationEventMulticaster;
 import org.springframework.context.event.SimpleApplicationEventMulticaster;
@@ -167,6 +169,7 @@ final class EnvironmentLoader {
       var end = new AbandonedRunException();
       try {
         postProcessors.multicastEvent(event);
+        Binder.get(event.getEnvironment()).bind("spring.main", Bindable.ofInstance(this));
       } catch (RuntimeException e) {
         end.initCause(e);
       }

@@ -10,35 +10,37 @@ import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveReports;
 import io.varve.spring.VarveStartupException;
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.support.DefaultListableBeanFactory;
-import org.springframework.context.annotation.AnnotatedBeanDefinitionReader;
-import org.springframework.context.annotation.ConfigurationClassPostProcessor;
-import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Decides whether a new instance starts on its fallback tags. It decides before any bean exists and
  * any condition is evaluated, so the whole application gets one state.
  */
 record Fallback(EnvironmentLoader loader, StoredConfiguration stored, Log log) {
+  /** Begins the reason of an instance that runs on its tags. */
+  static final String ON_FALLBACK = "Runs on the fallback tag. ";
+
   /** Begins the reason of an instance that has passed the checks, and has then failed to start. */
   static final String FAILED_START = "A start";
 
-  private static final Pattern CIPHERTEXT = Pattern.compile("\\{cipher}[^\\s'\"]+|ENC\\([^)]*\\)");
+  /**
+   * Begins that reason if the start has failed on a connection or a file, as it does in an outage.
+   */
+  private static final String FAILED_IO = FAILED_START + " that needed a connection or a file";
 
   /**
    * The state on which the application starts.
@@ -65,11 +67,13 @@ record Fallback(EnvironmentLoader loader, StoredConfiguration stored, Log log) {
       return new Choice(present, null, false);
     }
     try {
-      check(tagged.environment(), present.environment());
+      LogLevels unused = LogLevels.of(present.environment());
+      new DefinitionCheck(loader.application())
+          .checkAll(tagged.environment(), present.environment());
     } catch (InvalidConfigurationException e) {
       return fallBack(tagged, e.reason());
     }
-    String ofPeer = changedSecret(tagged.pass()) == null ? rejectionOfPeer(present) : null;
+    String ofPeer = changedSecret(tagged) == null ? rejectionOfPeer(present) : null;
     return ofPeer == null ? new Choice(present, null, true) : new Choice(tagged, ofPeer, false);
   }
 
@@ -87,7 +91,7 @@ record Fallback(EnvironmentLoader loader, StoredConfiguration stored, Log log) {
   }
 
   private Choice fallBack(EnvironmentLoader.Loaded tagged, String reason) {
-    VarveKey secret = changedSecret(tagged.pass());
+    VarveKey secret = changedSecret(tagged);
     if (secret != null) {
       throw new VarveStartupException(
           "The configuration in Varve is rejected. %s The fallback tag is not used, because the secret in %s has changed since the tag. Correct the configuration."
@@ -97,27 +101,22 @@ record Fallback(EnvironmentLoader loader, StoredConfiguration stored, Log log) {
     return new Choice(tagged, reason, false);
   }
 
-  private @Nullable VarveKey changedSecret(LoadingPass tagged) {
+  private @Nullable VarveKey changedSecret(EnvironmentLoader.Loaded tagged) {
     List<Scan> secrets = stored.client().caller().secrets();
-    return differences(tagged).stream()
-        .filter(
-            each ->
-                secrets.stream()
-                        .anyMatch(range -> range.intersection(Scan.key(each.key())).isPresent())
-                    || !ciphertexts(each.before()).equals(ciphertexts(each.after())))
-        .map(KeyDifference::key)
-        .findFirst()
-        .orElse(null);
-  }
-
-  private static Set<String> ciphertexts(@Nullable VarveEntry entry) {
-    return entry == null
-        ? Set.of()
-        : CIPHERTEXT
-            .matcher(new String(entry.value().bytes(), StandardCharsets.UTF_8))
-            .results()
-            .map(MatchResult::group)
-            .collect(Collectors.toSet());
+    List<String> profiles = Environments.profilesOf(tagged.environment());
+    List<String> prefixes =
+        tagged.pass().imports().values().stream().flatMap(List::stream).toList();
+    for (KeyDifference each : differences(tagged.pass())) {
+      Predicate<Scan> hasKey = range -> range.intersection(Scan.key(each.key())).isPresent();
+      if (secrets.stream().anyMatch(hasKey)
+          || prefixes.stream()
+              .filter(prefix -> hasKey.test(Scan.prefix(prefix)))
+              .map(prefix -> new Ciphertexts(new EntryParser(prefix, profiles)))
+              .anyMatch(ciphertexts -> ciphertexts.differ(each.before(), each.after()))) {
+        return each.key();
+      }
+    }
+    return null;
   }
 
   /** Returns the keys that differ between the fallback tags and the present. */
@@ -152,77 +151,78 @@ record Fallback(EnvironmentLoader loader, StoredConfiguration stored, Log log) {
   }
 
   /**
-   * Checks the present against the definitions of the beans that the present would have. Creates no
-   * bean.
-   */
-  private void check(ConfigurableEnvironment tagged, ConfigurableEnvironment present)
-      throws InvalidConfigurationException {
-    LogLevels unused = LogLevels.of(present);
-    ConfigurableEnvironment after = Environments.copy(present);
-    try {
-      ConfigurableListableBeanFactory beans = definitions(after);
-      ConfigurableEnvironment before = Environments.copy(tagged);
-      // The sources of @PropertySource.
-      Environments.sourcesOf(after).stream()
-          .filter(source -> !present.getPropertySources().contains(source.getName()))
-          .forEach(before.getPropertySources()::addLast);
-      new BeanCheck(beans, new PropertiesBinder(null)).check(ConfigurationChange.of(before, after));
-    } catch (RuntimeException e) {
-      log.warn(InvalidConfigurationException.of("The check of the configuration", e).reason());
-    }
-  }
-
-  private ConfigurableListableBeanFactory definitions(ConfigurableEnvironment environment) {
-    ClassLoader classes = loader.application().getClassLoader();
-    var beans = new DefaultListableBeanFactory();
-    beans.setBeanClassLoader(classes);
-    beans.setConversionService(environment.getConversionService());
-    var reader = new AnnotatedBeanDefinitionReader(beans, environment);
-    for (Object source : loader.application().getAllSources()) {
-      if (source instanceof Class<?> type) {
-        reader.register(type);
-      }
-    }
-    var parser = new ConfigurationClassPostProcessor();
-    parser.setEnvironment(environment);
-    parser.setResourceLoader(new DefaultResourceLoader(classes));
-    parser.setBeanClassLoader(classes);
-    parser.processConfigBeanDefinitions(beans);
-    return beans;
-  }
-
-  /**
-   * Code that throws is found only by running it. Returns why an instance of this application, with
-   * the same credentials, has rejected the present.
+   * Code that throws is found only by running it. Returns why another instance has rejected the
+   * present. An instance that has fallen back after an I/O failure does not count, because the
+   * outage may be over.
    */
   private @Nullable String rejectionOfPeer(EnvironmentLoader.Loaded present) {
-    VarveClient client = stored.client();
-    Set<String> prefixes = present.pass().followedPrefixes();
     try {
-      String own = client.caller().author();
-      long changed =
-          prefixes.stream()
-              .flatMap(prefix -> client.log(Scan.prefix(prefix).pageSize(1)).limit(1))
-              .mapToLong(LogEntry::revision)
-              .max()
-              .orElse(0);
-      return client.reports().list(Scan.prefix(prefixes.iterator().next())).reports().stream()
-          .filter(each -> each.caller().equals(own))
-          .map(VarveReports.Received::report)
-          .filter(
-              report ->
-                  report.state() == Report.State.REJECTED
-                      && report.revision() >= changed
-                      && report.instance().startsWith(Reporter.applicationOf(present.environment()))
-                      && prefixes.equals(Set.copyOf(report.prefixes())))
+      return reportsOfPeers(present)
+          .filter(report -> report.state() == Report.State.REJECTED)
           .map(
               report ->
                   Objects.requireNonNullElse(report.reason(), "Another instance has rejected it."))
+          .filter(reason -> !reason.startsWith(ON_FALLBACK + FAILED_IO))
+          .map(reason -> reason.replace(ON_FALLBACK, ""))
           .findFirst()
           .orElse(null);
     } catch (VarveException e) {
       log.warn("Cannot read the reports of other instances. " + e.problem());
       return null;
+    }
+  }
+
+  /** Returns what the instances with the same name and credentials say about the present. */
+  private static Stream<Report> reportsOfPeers(EnvironmentLoader.Loaded present) {
+    VarveClient client = present.pass().stored().client();
+    Set<String> prefixes = present.pass().followedPrefixes();
+    String own = client.caller().author();
+    long changed =
+        prefixes.stream()
+            .flatMap(prefix -> client.log(Scan.prefix(prefix).pageSize(1)).limit(1))
+            .mapToLong(LogEntry::revision)
+            .max()
+            .orElse(0);
+    return client.reports().list(Scan.prefix(prefixes.iterator().next())).reports().stream()
+        .filter(each -> each.caller().equals(own))
+        .map(VarveReports.Received::report)
+        .filter(
+            report ->
+                report.revision() >= changed
+                    && report.instance().startsWith(Reporter.applicationOf(present.environment()))
+                    && prefixes.equals(Set.copyOf(report.prefixes())));
+  }
+
+  /**
+   * Tells the writer that a start on the present has failed, and the next start, which then falls
+   * back. An I/O failure is not held against a present on which another instance runs.
+   */
+  static void reportFailure(EnvironmentLoader.Loaded present, Throwable failure) {
+    Throwable root = NestedExceptionUtils.getMostSpecificCause(failure);
+    boolean isOfIo =
+        root instanceof IOException
+            || root instanceof SQLException
+            || root instanceof TimeoutException;
+    try (StoredConfiguration stored = present.pass().stored()) {
+      if (isOfIo
+          && reportsOfPeers(present).anyMatch(peer -> peer.state() == Report.State.APPLIED)) {
+        return;
+      }
+      stored
+          .client()
+          .reports()
+          .send(
+              new Report(
+                  Reporter.newInstanceName(present.environment()),
+                  List.copyOf(present.pass().followedPrefixes()),
+                  Report.State.REJECTED,
+                  stored.revision(),
+                  null,
+                  InvalidConfigurationException.of(isOfIo ? FAILED_IO : FAILED_START, failure)
+                      .reason()));
+    } catch (VarveException e) {
+      LogFactory.getLog(LiveConfiguration.class)
+          .warn("Cannot report the failed start. " + e.problem());
     }
   }
 }

@@ -79,9 +79,7 @@ final class LiveConfiguration implements SmartLifecycle {
             rejection == null ? State.APPLIED : State.REJECTED,
             pass.revision() == null ? 0 : pass.stored().revision(),
             pass.revision(),
-            rejection == null
-                ? shadowed(inForce.environment())
-                : "Runs on the fallback tag. " + rejection);
+            rejection == null ? shadowed(inForce.environment()) : Fallback.ON_FALLBACK + rejection);
   }
 
   Report status() {
@@ -207,9 +205,15 @@ final class LiveConfiguration implements SmartLifecycle {
             start
                 .loader()
                 .merge(Environments.sourcesOf(context.getEnvironment()), inForce, next, wrapper));
-    // The beans of one profile must not get the properties of another.
-    if (!Environments.profilesOf(next.environment())
-        .equals(Environments.profilesOf(inForce.environment()))) {
+    boolean changesProfiles =
+        !Environments.profilesOf(next.environment())
+            .equals(Environments.profilesOf(inForce.environment()));
+    if (changesProfiles || change.below("").stream().anyMatch(sources::isReadAtStart)) {
+      ConfigurableEnvironment restarted = Environments.copy(change.after());
+      Environments.setProfiles(restarted, next.environment());
+      new DefinitionCheck(start.loader().application()).checkAdded(change.before(), restarted);
+    }
+    if (changesProfiles) { // the beans of one profile must not get the properties of another
       needRestart(stored, false, "the active profiles");
       return;
     }

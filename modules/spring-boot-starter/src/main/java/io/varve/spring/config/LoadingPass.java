@@ -1,5 +1,7 @@
 package io.varve.spring.config;
 
+import io.varve.client.ForbiddenException;
+import io.varve.client.UnauthenticatedException;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
 import io.varve.spring.VarveStartupException;
@@ -149,6 +151,8 @@ final class LoadingPass {
       // After a refusal, waiting would not help, and the application would run on its defaults for
       // good.
       if (!location.isOptional()
+          || e instanceof UnauthenticatedException
+          || e instanceof ForbiddenException
           || !e.problem().retryable()
           || purpose == Purpose.CHANGE
           || purpose == Purpose.FALLBACK) {

@@ -2,6 +2,7 @@ package io.varve.spring.config;
 
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -9,8 +10,10 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -36,16 +39,24 @@ record PropertiesBean(
         : new PropertiesBean(
             name,
             ClassUtils.getUserClass(type),
-            annotation,
+            Objects.requireNonNullElse(ofFactoryMethod(definition), annotation),
             beans.findAnnotationOnBean(name, Validated.class, false) != null,
             definition);
+  }
+
+  /** For Spring Boot, the annotation of a {@code @Bean} method outranks that of the class. */
+  private static @Nullable ConfigurationProperties ofFactoryMethod(BeanDefinition definition) {
+    return definition instanceof RootBeanDefinition root && root.getResolvedFactoryMethod() != null
+        ? AnnotatedElementUtils.findMergedAnnotation(
+            root.getResolvedFactoryMethod(), ConfigurationProperties.class)
+        : null;
   }
 
   static List<PropertiesBean> affectedBy(
       ConfigurationChange change, ConfigurableListableBeanFactory beans) {
     return Stream.of(beans.getBeanDefinitionNames())
         .flatMap(name -> Stream.ofNullable(of(beans, name)))
-        .filter(bean -> !change.below(bean.prefix()).isEmpty())
+        .filter(bean -> change.affects(bean.prefix()))
         .toList();
   }
 

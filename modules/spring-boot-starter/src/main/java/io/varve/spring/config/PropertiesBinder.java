@@ -2,6 +2,7 @@ package io.varve.spring.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -82,11 +83,13 @@ final class PropertiesBinder {
   }
 
   /**
-   * Binds only the changed properties, and the lists and maps that contain them, to a running bean.
+   * Binds only the changed properties, and the lists and entries of maps that contain them, to a
+   * running bean.
    */
   void bindChanged(PropertiesBean bean, Object target, ConfigurationChange change) {
     List<ConfigurationPropertyName> changed = change.below(bean.prefix());
     List<ConfigurationPropertyName> wholes = new ArrayList<>();
+    List<ConfigurationPropertyName> maps = new ArrayList<>();
     binder(change.after())
         .bind(
             bean.prefix(),
@@ -100,7 +103,11 @@ final class PropertiesBinder {
                       .noneMatch(each -> name.equals(each) || name.isAncestorOf(each))) {
                     return null;
                   }
-                  if (binding.getDepth() > 0
+                  if (maps.stream().anyMatch(map -> map.isAncestorOf(name))) {
+                    wholes.add(name);
+                  } else if (part.getValue() != null && part.getValue().get() instanceof Map) {
+                    maps.add(name);
+                  } else if (binding.getDepth() > 0
                       && PropertiesRebinder.isReplacedAsAWhole(part.getType().toClass())) {
                     wholes.add(name);
                   }

@@ -2,26 +2,23 @@ package io.varve.spring.config;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.beans.BeansException;
 import org.springframework.boot.context.properties.bind.BindConstructorProvider;
-import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ReflectionUtils;
 
 /**
  * Gives a running bean with {@code @ConfigurationProperties} the changed values, and touches
- * nothing else.
+ * nothing else. Init methods run only on new objects, as at a start.
  *
  * <p>Spring Cloud's rebinder is not used, because it destroys and rebinds every bean. Its version
  * 4.3 also keeps removed values, and version 5.0.5 resets the values that a {@code @Bean} method
@@ -41,37 +38,40 @@ record PropertiesRebinder(ConfigurableApplicationContext context, PropertiesBind
         && !excluded.contains(bean.type().getName());
   }
 
-  /** Returns the removed properties whose defaults could not be set. */
-  List<ConfigurationPropertyName> rebind(PropertiesBean bean, ConfigurationChange change) {
+  /** Throws what the bean would throw at a start, and does not change the running bean. */
+  @SuppressWarnings("ReferenceEquality")
+  Rebinding prepare(PropertiesBean bean, ConfigurationChange change) {
     Object proxy = context.getBean(bean.name());
-    Object target = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(proxy), proxy);
-    var after = new EffectiveProperties(change.after());
-    int depth = ConfigurationPropertyName.of(bean.prefix()).getNumberOfElements();
-    List<ConfigurationPropertyName> left =
-        change.names().stream()
-            .filter(name -> !after.names().contains(name) || after.valueOf(name) == null)
-            .map(EffectiveProperties::nameOf)
-            .filter(change.below(bean.prefix())::contains)
-            .collect(Collectors.toCollection(ArrayList::new));
-    if (!left.isEmpty()) {
-      try {
-        var instances =
-            new Instances(
-                target, binder.bind(bean, change.before()), binder.bind(bean, change.after()));
-        left.removeIf(name -> instances.reset(name.subName(depth)));
-      } catch (BeansException | BindException e) {
-        LogFactory.getLog(LiveConfiguration.class)
-            .debug("Cannot find the defaults of " + bean.name() + ".", e);
-      }
+    Object running = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(proxy), proxy);
+    Object before;
+    try {
+      before = binder.bind(bean, change.before());
+      initialize(bean, before);
+    } catch (RuntimeException e) {
+      LogFactory.getLog(LiveConfiguration.class)
+          .debug("Cannot create a second " + bean.name() + ".", e);
+      return new Rebinding(binder, bean, change, running, null, null);
     }
-    binder.bindChanged(bean, target, change);
-    if (!bean.hasLifecycle()) {
-      for (Method init : bean.initMethods()) {
-        ReflectionUtils.makeAccessible(init);
-        ReflectionUtils.invokeMethod(init, target);
-      }
+    Object after = binder.bind(bean, change.after());
+    Map<Field, @Nullable Object> setByInit = new HashMap<>();
+    for (Field field : FieldMerge.fieldsOf(after.getClass())) {
+      setByInit.put(field, ReflectionUtils.getField(field, after));
     }
-    return left;
+    initialize(bean, after);
+    setByInit
+        .entrySet()
+        .removeIf(
+            bound ->
+                Objects.equals(bound.getValue(), ReflectionUtils.getField(bound.getKey(), after)));
+    var merge = new FieldMerge(running, before, after, setByInit.keySet());
+    return new Rebinding(binder, bean, change, running, after, merge);
+  }
+
+  private static void initialize(PropertiesBean bean, Object fresh) {
+    for (Method init : bean.hasLifecycle() ? List.<Method>of() : bean.initMethods()) {
+      ReflectionUtils.makeAccessible(init);
+      ReflectionUtils.invokeMethod(init, fresh);
+    }
   }
 
   /** Whether the binder builds a value of this type anew, instead of calling its setters. */
@@ -85,43 +85,75 @@ record PropertiesRebinder(ConfigurableApplicationContext context, PropertiesBind
   }
 
   /**
-   * A running object, and what a start would have made of it before and after the change. The
-   * binder sets only the properties that exist, so a removed property gets its default from {@code
-   * after}.
+   * The change of one running bean. {@code fresh} is what a start would make of the bean. It is
+   * null, as is {@code merge}, if no second object can be created.
    */
-  private record Instances(Object running, Object before, Object after) {
-    /** Returns whether the property now has its default. */
-    boolean reset(ConfigurationPropertyName name) {
-      String property = name.getElement(0, ConfigurationPropertyName.Form.UNIFORM);
-      Method getter = accessor("get|is", property, 0);
-      Method setter = accessor("set", property, 1);
-      if (getter == null) {
-        return setter == null || copyFields(property);
+  record Rebinding(
+      PropertiesBinder binder,
+      PropertiesBean bean,
+      ConfigurationChange change,
+      Object running,
+      @Nullable Object fresh,
+      @Nullable FieldMerge merge) {
+    /** False if an init method may have used the changed properties for something that stays. */
+    boolean isComplete() {
+      return bean.initMethods().isEmpty() || (merge != null && merge.isComplete());
+    }
+
+    /**
+     * Calls the setters, because they may pass their values on, and then merges the fields. Returns
+     * the removed properties whose defaults could not be set.
+     */
+    List<ConfigurationPropertyName> apply() {
+      int depth = ConfigurationPropertyName.of(bean.prefix()).getNumberOfElements();
+      List<ConfigurationPropertyName> left =
+          change.removedBelow(bean.prefix()).stream()
+              .filter(name -> fresh == null || !reset(running, fresh, name.subName(depth)))
+              .toList();
+      binder.bindChanged(bean, running, change);
+      if (merge == null) {
+        return left;
       }
-      Object current = ReflectionUtils.invokeMethod(getter, running);
-      Object old = ReflectionUtils.invokeMethod(getter, before);
-      Object wanted = ReflectionUtils.invokeMethod(getter, after);
+      merge.apply();
+      return merge.seesChange() ? List.of() : left;
+    }
+
+    /**
+     * The binder sets only the properties that exist, so a removed property gets its default from
+     * {@code model}. Returns false if neither an accessor nor a field shows that default.
+     */
+    private static boolean reset(Object target, Object model, ConfigurationPropertyName name) {
+      String property = name.getElement(0, ConfigurationPropertyName.Form.UNIFORM);
+      Method getter = accessor(model, "get|is", property, 0);
+      Method setter = accessor(model, "set", property, 1);
+      if (getter == null) {
+        return setter == null
+            || FieldMerge.fieldsOf(model.getClass()).stream()
+                .anyMatch(field -> field.getName().equalsIgnoreCase(property));
+      }
+      Object current = ReflectionUtils.invokeMethod(getter, target);
+      Object wanted = ReflectionUtils.invokeMethod(getter, model);
       if (name.getNumberOfElements() > 1
           && current != null
-          && old != null
           && wanted != null
           && !isReplacedAsAWhole(wanted.getClass())) {
-        return new Instances(current, old, wanted).reset(name.subName(1));
+        return reset(current, wanted, name.subName(1));
       } else if (setter == null) {
-        refill(current, wanted);
+        boolean unused = FieldMerge.refill(current, wanted);
         return true;
       }
       try {
-        ReflectionUtils.invokeMethod(setter, running, new Object[] {wanted});
+        ReflectionUtils.invokeMethod(setter, target, new Object[] {wanted});
         return true;
       } catch (RuntimeException e) {
-        return copyFields(property); // a setter need not accept the default, such as null
+        return false; // a setter need not accept the default, such as null
       }
     }
 
     /** Finds a method as the binder does, which also calls methods that are not public. */
-    private @Nullable Method accessor(String verbs, String property, int parameters) {
-      for (Method method : ReflectionUtils.getAllDeclaredMethods(after.getClass())) {
+    private static @Nullable Method accessor(
+        Object owner, String verbs, String property, int parameters) {
+      for (Method method : ReflectionUtils.getAllDeclaredMethods(owner.getClass())) {
         if (method.getParameterCount() == parameters
             && !method.isBridge()
             && method
@@ -133,42 +165,6 @@ record PropertiesRebinder(ConfigurableApplicationContext context, PropertiesBind
         }
       }
       return null;
-    }
-
-    /**
-     * Copies the fields that the change affects. A field whose running value differs from {@code
-     * before} has state of its own, such as an executor, and stays. Returns whether the property's
-     * field is among the copied fields, as far as that can be told.
-     */
-    private boolean copyFields(String property) {
-      List<Field> copied = new ArrayList<>();
-      ReflectionUtils.doWithFields(
-          after.getClass(),
-          field -> {
-            ReflectionUtils.makeAccessible(field);
-            Object old = field.get(before);
-            Object wanted = field.get(after);
-            if (field.getName().equalsIgnoreCase(property)
-                || (!Objects.deepEquals(old, wanted)
-                    && (wanted == null || Objects.deepEquals(old, field.get(running))))) {
-              field.set(running, wanted);
-              copied.add(field);
-            }
-          },
-          ReflectionUtils.COPYABLE_FIELDS);
-      return !copied.isEmpty();
-    }
-
-    @SuppressWarnings("unchecked") // both come from the same getter
-    private static void refill(@Nullable Object current, @Nullable Object wanted) {
-      if (current instanceof Map<?, ?> map && wanted instanceof Map<?, ?> entries) {
-        map.keySet().retainAll(entries.keySet());
-        ((Map<Object, Object>) map).putAll(entries);
-      } else if (current instanceof Collection<?> collection
-          && wanted instanceof Collection<?> elements) {
-        collection.clear();
-        ((Collection<Object>) collection).addAll(elements);
-      }
     }
   }
 }

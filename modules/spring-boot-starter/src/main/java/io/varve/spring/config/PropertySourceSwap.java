@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -43,6 +44,9 @@ final class PropertySourceSwap {
   /** The properties that a bean could not take back. */
   private final Set<ConfigurationPropertyName> stuck = new HashSet<>();
 
+  /** The beans whose init methods may have kept something of the old properties. */
+  private final Set<String> incomplete = new HashSet<>();
+
   PropertySourceSwap(
       ConfigurableApplicationContext context, BeanRefresher refresher, StartupReads reads) {
     this.context = context;
@@ -60,15 +64,15 @@ final class PropertySourceSwap {
         ConfigurationChange.of(
             Environments.copy(context.getEnvironment()),
             Environments.copy(context.getEnvironment(), sources));
-    if (!change.names().isEmpty()) {
-      check.check(change);
+    if (!change.isEmpty()) {
+      check.check(change, name -> true);
     }
     return change;
   }
 
   /** Applies a checked change. If a bean refuses the change, the previous sources are put back. */
   void apply(ConfigurationChange change) throws InvalidConfigurationException {
-    if (change.names().isEmpty()) {
+    if (change.isEmpty()) {
       Environments.install(context.getEnvironment(), Environments.sourcesOf(change.after()));
       return;
     }
@@ -76,18 +80,29 @@ final class PropertySourceSwap {
     // old and new values. This thread therefore creates all such beans before the swap, and again
     // after the swap.
     List<String> scoped = refresher.scopedBeans().stream().filter(this::tryCreate).toList();
+    List<PropertiesRebinder.Rebinding> rebindings;
     try {
-      install(change);
+      rebindings = install(change);
+    } catch (RuntimeException e) {
+      Environments.install(context.getEnvironment(), Environments.sourcesOf(change.before()));
+      throw refusal(e);
+    }
+    try {
+      rebind(rebindings, change);
       scoped.forEach(context::getBean);
     } catch (RuntimeException e) {
       undo(change);
-      throw InvalidConfigurationException.of(
-          e instanceof BeanCreationException creation
-              ? "The bean " + creation.getBeanName()
-              : "A bean",
-          e);
+      throw refusal(e);
     }
     LogLevels.of(change.after()).apply(LogLevels.of(change.before()), context);
+  }
+
+  private static InvalidConfigurationException refusal(RuntimeException failure) {
+    return InvalidConfigurationException.of(
+        failure instanceof BeanCreationException creation
+            ? "The bean " + creation.getBeanName()
+            : "A bean",
+        failure);
   }
 
   private boolean tryCreate(String beanName) {
@@ -99,12 +114,21 @@ final class PropertySourceSwap {
     }
   }
 
-  private void install(ConfigurationChange change) {
+  /** Installs the sources, which init methods may read, and changes no bean yet. */
+  private List<PropertiesRebinder.Rebinding> install(ConfigurationChange change) {
     Environments.install(context.getEnvironment(), Environments.sourcesOf(change.after()));
-    for (PropertiesBean bean : singletonsAffectedBy(change)) {
-      if (rebinder.canRebind(bean)) {
-        change.below(bean.prefix()).forEach(stuck::remove);
-        stuck.addAll(rebinder.rebind(bean, change));
+    return singletonsAffectedBy(change).stream()
+        .filter(rebinder::canRebind)
+        .map(bean -> rebinder.prepare(bean, change))
+        .toList();
+  }
+
+  private void rebind(List<PropertiesRebinder.Rebinding> rebindings, ConfigurationChange change) {
+    for (PropertiesRebinder.Rebinding each : rebindings) {
+      change.below(each.bean().prefix()).forEach(stuck::remove);
+      stuck.addAll(each.apply());
+      if (!each.isComplete()) {
+        incomplete.add(each.bean().name());
       }
     }
     refresher.refresh(change.names());
@@ -112,7 +136,7 @@ final class PropertySourceSwap {
 
   private void undo(ConfigurationChange change) {
     try {
-      install(change.reversed());
+      rebind(install(change.reversed()), change);
     } catch (RuntimeException e) {
       stuck.addAll(change.below(""));
       log.error(
@@ -137,18 +161,25 @@ final class PropertySourceSwap {
     Set<ConfigurationPropertyName> names = new HashSet<>(stuck);
     Set<ConfigurationPropertyName> injected = injectedIntoSingletons();
     sinceStart.below("").stream()
-        .filter(
-            name ->
-                readAtStart.contains(name)
-                    || injected.contains(name)
-                    || OF_SPRING_BOOT.matcher(name.toString()).matches())
+        .filter(name -> isReadAtStart(name) || injected.contains(name))
         .forEach(names::add);
     for (PropertiesBean bean : singletonsAffectedBy(sinceStart)) {
-      if (!rebinder.canRebind(bean) || bean.hasLifecycle() || isOfLibrary(bean)) {
+      if (!rebinder.canRebind(bean)
+          || bean.hasLifecycle()
+          || incomplete.contains(bean.name())
+          || isOfLibrary(bean)) {
         names.addAll(sinceStart.below(bean.prefix()));
       }
     }
     return names.stream().map(Object::toString).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Whether a start may have used a property, such as for a condition or as a part of a map. */
+  boolean isReadAtStart(ConfigurationPropertyName name) {
+    return OF_SPRING_BOOT.matcher(name.toString()).matches()
+        || IntStream.rangeClosed(1, name.getNumberOfElements())
+            .mapToObj(name::chop)
+            .anyMatch(readAtStart::contains);
   }
 
   /** Includes the lazy beans that were created after the start. */

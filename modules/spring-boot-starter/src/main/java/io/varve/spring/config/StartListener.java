@@ -1,9 +1,5 @@
 package io.varve.spring.config;
 
-import io.varve.client.Report;
-import io.varve.client.VarveException;
-import java.util.List;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
@@ -84,7 +80,7 @@ final class StartListener implements ApplicationListener<SpringApplicationEvent>
       LoadingPass.current().stored().close();
       LoadingPass.leave();
       if (start != null && start.choice.isUntried()) {
-        reportFailure(start.choice.loaded(), failed.getException());
+        Fallback.reportFailure(start.choice.loaded(), failed.getException());
       }
     }
   }
@@ -131,26 +127,6 @@ final class StartListener implements ApplicationListener<SpringApplicationEvent>
       log.info(
           "Imported %s from %s, at revision %s."
               .formatted(pass.imports().keySet(), pass.stored().urls(), pass.revision()));
-    }
-  }
-
-  /** Tells the writer, and the next start, which then falls back. */
-  private static void reportFailure(EnvironmentLoader.Loaded loaded, Throwable failure) {
-    try (StoredConfiguration stored = loaded.pass().stored()) {
-      stored
-          .client()
-          .reports()
-          .send(
-              new Report(
-                  Reporter.newInstanceName(loaded.environment()),
-                  List.copyOf(loaded.pass().followedPrefixes()),
-                  Report.State.REJECTED,
-                  stored.revision(),
-                  null,
-                  InvalidConfigurationException.of(Fallback.FAILED_START, failure).reason()));
-    } catch (VarveException e) {
-      LogFactory.getLog(LiveConfiguration.class)
-          .warn("Cannot report the failed start. " + e.problem());
     }
   }
 }
