@@ -291,6 +291,7 @@ final class ArchitectureTest {
           Map.entry(
               "web.reports",
               Set.of(
+                  "web.limits",
                   "model",
                   "store",
                   "security.access",

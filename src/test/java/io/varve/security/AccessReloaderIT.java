@@ -145,7 +145,7 @@ final class AccessReloaderIT {
       assertThat(status(api, "two")).isEqualTo(401);
     }
     assertThat(output.getAll())
-        .containsOnlyOnce("varve.security.tokens.two.rolse is not known")
+        .containsOnlyOnce("varve.security.tokens.two.rolse[0] is not known")
         .containsOnlyOnce("A configuration file has a syntax error")
         .containsOnlyOnce("The settings have no token.")
         .contains("the token settings are valid again")

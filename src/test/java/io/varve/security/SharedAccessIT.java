@@ -255,7 +255,7 @@ final class SharedAccessIT {
                 assertThat(
                         audit()
                             .valueStream()
-                            .filter(line -> line.has("entry"))
+                            .filter(line -> line.at("/entry/name").asString("").contains(":"))
                             .limit(2)
                             .map(
                                 line ->

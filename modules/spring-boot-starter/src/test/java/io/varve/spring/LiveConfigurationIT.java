@@ -718,7 +718,7 @@ final class LiveConfigurationIT {
           """
           password               | ENC(old)                  | ENC(new)
           application.yml        | {a: ENC(one), b: ENC(two)} | {b: ENC(one), a: ENC(two)}
-          application.properties | a={cipher}00\\;  11        | a={cipher}00\\;  22
+          application.properties | a=ENC(one\\;  two)         | a=ENC(one\\;  six)
           application.yml        | a: ENC(one)               | a: [ENC(two)
           """)
   void fallback_doesNotBringBackAnOldSecret(String key, String old, String rotated) {

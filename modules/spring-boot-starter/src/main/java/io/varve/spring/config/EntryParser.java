@@ -1,6 +1,7 @@
 package io.varve.spring.config;
 
 import io.varve.client.VarveEntry;
+import io.varve.spring.config.refresh.InvalidConfigurationException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

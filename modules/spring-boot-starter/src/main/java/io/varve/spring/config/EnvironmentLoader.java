@@ -1,5 +1,6 @@
 package io.varve.spring.config;
 
+import io.varve.spring.config.refresh.Environments;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.varve.spring.config;
 
 import io.varve.spring.VarveStartupException;
+import io.varve.spring.config.refresh.Environments;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,8 +24,7 @@ record ImportLocation(
     @Nullable String fallback,
     boolean isOptional,
     Importer importer) {
-  /** Also begins the name of every property source from Varve. */
-  static final String SCHEME = "varve:";
+  static final String SCHEME = Environments.STORED;
 
   private static final Pattern FORM =
       Pattern.compile("([^?]*?)/?(?:\\?(?:tag=([^&]+)|fallback=([^&]+)))?");

@@ -5,6 +5,7 @@ import io.varve.client.UnauthenticatedException;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
 import io.varve.spring.VarveStartupException;
+import io.varve.spring.config.refresh.InvalidConfigurationException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

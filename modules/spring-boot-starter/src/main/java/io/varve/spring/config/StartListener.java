@@ -1,5 +1,7 @@
 package io.varve.spring.config;
 
+import io.varve.spring.config.refresh.Environments;
+import io.varve.spring.config.refresh.StartupReads;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;

@@ -2,6 +2,10 @@ package io.varve.spring.config;
 
 import com.ulisesbocchio.jasyptspringboot.EncryptablePropertySourceConverter;
 import io.varve.client.Report;
+import io.varve.spring.config.refresh.BeanRefresher;
+import io.varve.spring.config.refresh.CloudBeanRefresher;
+import io.varve.spring.config.refresh.LockOnlyRefresher;
+import io.varve.spring.config.refresh.RefreshScopePostProcessor;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

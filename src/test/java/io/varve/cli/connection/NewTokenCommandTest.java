@@ -1,4 +1,4 @@
-package io.varve.cli;
+package io.varve.cli.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.varve.spring.config;
+package io.varve.spring.config.refresh;
 
 import java.util.List;
 import java.util.Map;
@@ -15,10 +15,11 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /** The levels that {@code logging.level} sets, by the name of a logger or of a group. */
-record LogLevels(Map<String, LogLevel> byName) {
+public record LogLevels(Map<String, LogLevel> byName) {
   private static final String PREFIX = "logging.level";
 
-  static LogLevels of(ConfigurableEnvironment environment) throws InvalidConfigurationException {
+  public static LogLevels of(ConfigurableEnvironment environment)
+      throws InvalidConfigurationException {
     try {
       return new LogLevels(
           Binder.get(environment)
@@ -34,7 +35,7 @@ record LogLevels(Map<String, LogLevel> byName) {
    * Sets the levels that differ from {@code earlier}. A logger whose level was removed inherits the
    * level of its parent again.
    */
-  void apply(LogLevels earlier, ConfigurableApplicationContext context) {
+  public void apply(LogLevels earlier, ConfigurableApplicationContext context) {
     LoggingSystem system = context.getBeanProvider(LoggingSystem.class).getIfAvailable();
     LoggerGroups groups =
         context.getBeanProvider(LoggerGroups.class).getIfAvailable(LoggerGroups::new);

@@ -1,4 +1,4 @@
-package io.varve.spring.config;
+package io.varve.spring.config.refresh;
 
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -22,15 +22,15 @@ import org.springframework.core.env.PropertySource;
  * from a single source. Sources that cannot list their names are left out, because one such source
  * generates random values.
  */
-final class EffectiveProperties {
+public final class EffectiveProperties {
   /** The source in which Spring Cloud puts decrypted values above all other sources. */
-  static final String DECRYPTED = "decrypted";
+  public static final String DECRYPTED = "decrypted";
 
   private final ConfigurableEnvironment listed;
   private final Set<String> names = new HashSet<>();
   private final Set<String> storedNames = new LinkedHashSet<>();
 
-  EffectiveProperties(ConfigurableEnvironment environment) {
+  public EffectiveProperties(ConfigurableEnvironment environment) {
     listed =
         Environments.copy(
             environment,
@@ -40,7 +40,7 @@ final class EffectiveProperties {
     for (PropertySource<?> source : Environments.sourcesOf(listed)) {
       List<String> own = List.of(((EnumerablePropertySource<?>) source).getPropertyNames());
       names.addAll(own);
-      if (source.getName().startsWith(ImportLocation.SCHEME)) {
+      if (source.getName().startsWith(Environments.STORED)) {
         storedNames.addAll(own);
       }
     }
@@ -55,7 +55,7 @@ final class EffectiveProperties {
     return ConfigurationPropertyName.adapt(name, '.');
   }
 
-  Set<String> names() {
+  public Set<String> names() {
     return names;
   }
 
@@ -93,7 +93,7 @@ final class EffectiveProperties {
       ConfigurationPropertySource source = sourceOf(nameOf(name));
       return source == null
           || (source.getUnderlyingSource() instanceof PropertySource<?> raw
-              && (raw.getName().startsWith(ImportLocation.SCHEME)
+              && (raw.getName().startsWith(Environments.STORED)
                   || raw.getName().equals(DECRYPTED)));
     } catch (RuntimeException e) {
       return true; // a wrong ciphertext
@@ -104,7 +104,7 @@ final class EffectiveProperties {
    * Returns the stored properties that have no effect, because a variable, an argument or an
    * external file sets them too.
    */
-  List<String> shadowed() {
+  public List<String> shadowed() {
     return storedNames.stream().filter(name -> !isStored(name)).sorted().toList();
   }
 

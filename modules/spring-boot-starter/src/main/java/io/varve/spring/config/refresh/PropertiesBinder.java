@@ -1,4 +1,4 @@
-package io.varve.spring.config;
+package io.varve.spring.config.refresh;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ import org.springframework.validation.Validator;
 
 /** Binds properties to objects in the same way as Spring Boot binds them to beans. */
 final class PropertiesBinder {
-  private static final Log log = LogFactory.getLog(LiveConfiguration.class);
+  private static final Log log = LogFactory.getLog(Environments.LOGGER);
 
   /**
    * The name of the validator bean that Spring Boot creates if Jakarta Validation is on the class

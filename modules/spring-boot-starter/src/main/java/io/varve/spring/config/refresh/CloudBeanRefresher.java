@@ -1,4 +1,4 @@
-package io.varve.spring.config;
+package io.varve.spring.config.refresh;
 
 import java.time.Duration;
 import java.util.Arrays;
@@ -22,7 +22,7 @@ import org.springframework.core.Ordered;
  * the change event and discards the refresh-scoped beans. Unlike that endpoint, it does not read
  * the configuration again, so the beans get exactly the values that were validated.
  */
-final class CloudBeanRefresher
+public final class CloudBeanRefresher
     implements BeanRefresher, ApplicationListener<EnvironmentChangeEvent>, Ordered {
   private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
@@ -43,7 +43,7 @@ final class CloudBeanRefresher
     }
   }
 
-  CloudBeanRefresher(
+  public CloudBeanRefresher(
       ConfigurableApplicationContext context, ContextRefresher other, RefreshScope scope) {
     this.context = context;
     this.other = other;
@@ -90,7 +90,7 @@ final class CloudBeanRefresher
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException e) {
-      LogFactory.getLog(LiveConfiguration.class)
+      LogFactory.getLog(Environments.LOGGER)
           .info(
               "A listener or a call of a refresh-scoped bean is still running, and is not waited"
                   + " for.");

@@ -1,4 +1,4 @@
-package io.varve.spring.config;
+package io.varve.spring.config.refresh;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -48,7 +48,7 @@ record PropertiesRebinder(ConfigurableApplicationContext context, PropertiesBind
       before = binder.bind(bean, change.before());
       initialize(bean, before);
     } catch (RuntimeException e) {
-      LogFactory.getLog(LiveConfiguration.class)
+      LogFactory.getLog(Environments.LOGGER)
           .debug("Cannot create a second " + bean.name() + ".", e);
       return new Rebinding(binder, bean, change, running, null, null);
     }

@@ -1,4 +1,4 @@
-package io.varve.spring.config;
+package io.varve.spring.config.refresh;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeansException;

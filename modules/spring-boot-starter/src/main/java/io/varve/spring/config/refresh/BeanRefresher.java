@@ -1,4 +1,4 @@
-package io.varve.spring.config;
+package io.varve.spring.config.refresh;
 
 import java.util.List;
 import java.util.Set;
@@ -6,7 +6,7 @@ import java.util.Set;
 /**
  * The part of a configuration refresh that depends on whether the application uses Spring Cloud.
  */
-interface BeanRefresher {
+public interface BeanRefresher {
   /** Runs {@code work} while no other refresh runs. */
   void exclusively(Runnable work);
 

@@ -1,4 +1,4 @@
-package io.varve.spring.config;
+package io.varve.spring.config.refresh;
 
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -10,11 +10,11 @@ import org.springframework.core.PriorityOrdered;
  * Binds each new instance of a refresh-scoped {@code @ConfigurationProperties} bean just before
  * Spring Boot does. {@link PropertiesBinder#bindAheadOfBoot} explains why.
  */
-final class RefreshScopePostProcessor implements BeanPostProcessor, PriorityOrdered {
+public final class RefreshScopePostProcessor implements BeanPostProcessor, PriorityOrdered {
   private final ConfigurableApplicationContext context;
   private final PropertiesBinder binder;
 
-  RefreshScopePostProcessor(ConfigurableApplicationContext context) {
+  public RefreshScopePostProcessor(ConfigurableApplicationContext context) {
     this.context = context;
     this.binder = new PropertiesBinder(context);
   }

@@ -1,4 +1,4 @@
-package io.varve.spring.config;
+package io.varve.spring.config.refresh;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,7 +12,7 @@ import org.springframework.core.env.EnumerablePropertySource;
  * An empty property source that notes which properties are asked for during the start: by
  * conditions, schedules, and constructors that read the environment. Those readers never ask again.
  */
-final class StartupReads extends EnumerablePropertySource<Object> {
+public final class StartupReads extends EnumerablePropertySource<Object> {
   /** The classes whose reads are repeated after a change. */
   private static final Set<String> REPEATING =
       Set.of(
@@ -23,7 +23,7 @@ final class StartupReads extends EnumerablePropertySource<Object> {
   private final Thread starting = Thread.currentThread();
   private final Set<String> names = ConcurrentHashMap.newKeySet();
 
-  StartupReads() {
+  public StartupReads() {
     super("varveStartupReads");
   }
 

@@ -1,4 +1,4 @@
-package io.varve.spring.config;
+package io.varve.spring.config.refresh;
 
 import io.varve.client.VarveException;
 import java.util.Objects;
@@ -12,15 +12,15 @@ import org.springframework.core.NestedExceptionUtils;
  * Thrown when the application cannot use a configuration. The message never contains a stored
  * value.
  */
-final class InvalidConfigurationException extends Exception {
+public final class InvalidConfigurationException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  InvalidConfigurationException(String reason) {
+  public InvalidConfigurationException(String reason) {
     super(reason);
   }
 
   /** Returns the reason, as one or more sentences. */
-  String reason() {
+  public String reason() {
     return Objects.requireNonNull(getMessage());
   }
 
@@ -28,7 +28,7 @@ final class InvalidConfigurationException extends Exception {
    * Describes why Spring Boot could not load a configuration. Throws the {@link VarveException} if
    * the cause is not the configuration.
    */
-  static InvalidConfigurationException ofLoading(RuntimeException failure) {
+  public static InvalidConfigurationException ofLoading(RuntimeException failure) {
     if (failure.getCause() instanceof VarveException unreadable) {
       throw unreadable;
     } else if (failure.getCause() instanceof InvalidConfigurationException invalid) {
@@ -50,8 +50,8 @@ final class InvalidConfigurationException extends Exception {
   }
 
   /** Describes a failure of {@code subject} by its class, because its message may quote a value. */
-  static InvalidConfigurationException of(String subject, Throwable failure) {
-    LogFactory.getLog(LiveConfiguration.class).debug(subject + " has failed.", failure);
+  public static InvalidConfigurationException of(String subject, Throwable failure) {
+    LogFactory.getLog(Environments.LOGGER).debug(subject + " has failed.", failure);
     return new InvalidConfigurationException(
         subject
             + " has failed with "

@@ -1,4 +1,4 @@
-package io.varve.spring.config;
+package io.varve.spring.config.refresh;
 
 import jakarta.validation.ConstraintViolation;
 import java.util.Objects;

@@ -1,4 +1,4 @@
-package io.varve.spring.config;
+package io.varve.spring.config.refresh;
 
 import java.util.HashSet;
 import java.util.List;
@@ -24,8 +24,8 @@ import org.springframework.core.env.PropertySource;
  * values, and knows what the application still has from its start. The caller must ensure that no
  * other refresh runs.
  */
-final class PropertySourceSwap {
-  private static final Log log = LogFactory.getLog(LiveConfiguration.class);
+public final class PropertySourceSwap {
+  private static final Log log = LogFactory.getLog(Environments.LOGGER);
 
   /** Spring Boot uses its own properties once, even where their classes have setters. */
   private static final Pattern OF_SPRING_BOOT =
@@ -47,7 +47,7 @@ final class PropertySourceSwap {
   /** The beans whose init methods may have kept something of the old properties. */
   private final Set<String> incomplete = new HashSet<>();
 
-  PropertySourceSwap(
+  public PropertySourceSwap(
       ConfigurableApplicationContext context, BeanRefresher refresher, StartupReads reads) {
     this.context = context;
     this.beans = context.getBeanFactory();
@@ -59,7 +59,8 @@ final class PropertySourceSwap {
   }
 
   /** Returns the change that these sources would make, if it would not stop a start. */
-  ConfigurationChange check(List<PropertySource<?>> sources) throws InvalidConfigurationException {
+  public ConfigurationChange check(List<PropertySource<?>> sources)
+      throws InvalidConfigurationException {
     var change =
         ConfigurationChange.of(
             Environments.copy(context.getEnvironment()),
@@ -71,7 +72,7 @@ final class PropertySourceSwap {
   }
 
   /** Applies a checked change. If a bean refuses the change, the previous sources are put back. */
-  void apply(ConfigurationChange change) throws InvalidConfigurationException {
+  public void apply(ConfigurationChange change) throws InvalidConfigurationException {
     if (change.isEmpty()) {
       Environments.install(context.getEnvironment(), Environments.sourcesOf(change.after()));
       return;
@@ -156,7 +157,7 @@ final class PropertySourceSwap {
    * Returns the properties for which a part of the application may have another value than a new
    * start would give it.
    */
-  Set<String> needingRestart() {
+  public Set<String> needingRestart() {
     var sinceStart = ConfigurationChange.of(atStart, Environments.copy(context.getEnvironment()));
     Set<ConfigurationPropertyName> names = new HashSet<>(stuck);
     Set<ConfigurationPropertyName> injected = injectedIntoSingletons();
@@ -175,7 +176,7 @@ final class PropertySourceSwap {
   }
 
   /** Whether a start may have used a property, such as for a condition or as a part of a map. */
-  boolean isReadAtStart(ConfigurationPropertyName name) {
+  public boolean isReadAtStart(ConfigurationPropertyName name) {
     return OF_SPRING_BOOT.matcher(name.toString()).matches()
         || IntStream.rangeClosed(1, name.getNumberOfElements())
             .mapToObj(name::chop)

@@ -1,4 +1,4 @@
-package io.varve.spring.config;
+package io.varve.spring.config.refresh;
 
 import java.util.List;
 import java.util.Set;
@@ -7,7 +7,7 @@ import java.util.Set;
  * The refresher for an application without Spring Cloud. It only keeps refreshes from overlapping,
  * because such an application has no refresh scope and no refresh events.
  */
-final class LockOnlyRefresher implements BeanRefresher {
+public final class LockOnlyRefresher implements BeanRefresher {
 
   @Override
   public synchronized void exclusively(Runnable work) {

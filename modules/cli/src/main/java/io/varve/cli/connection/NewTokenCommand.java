@@ -1,4 +1,4 @@
-package io.varve.cli;
+package io.varve.cli.connection;
 
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -24,8 +24,8 @@ import tools.jackson.databind.json.JsonMapper;
  * also prints the settings for the server, which contain only a hash of the token. The command
  * starts no server and opens no store.
  */
-final class NewTokenCommand {
-  static final String COMMAND = "new-token";
+public final class NewTokenCommand {
+  public static final String COMMAND = "new-token";
 
   /** The roles that the server knows. */
   static final List<String> ROLES = List.of("reader", "writer", "operator", "admin", "metrics");
@@ -62,7 +62,7 @@ final class NewTokenCommand {
   }
 
   /** Runs the command with the arguments after its name, and returns its exit code. */
-  static int run(List<String> arguments, PrintStream out, PrintStream err) {
+  public static int run(List<String> arguments, PrintStream out, PrintStream err) {
     NewTokenCommand command = parse(arguments);
     if (command == null) {
       err.println(USAGE);

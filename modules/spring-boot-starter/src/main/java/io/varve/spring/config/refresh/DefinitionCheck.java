@@ -1,4 +1,4 @@
-package io.varve.spring.config;
+package io.varve.spring.config.refresh;
 
 import java.util.function.Predicate;
 import org.apache.commons.logging.LogFactory;
@@ -9,20 +9,21 @@ import org.springframework.context.annotation.AnnotatedBeanDefinitionReader;
 import org.springframework.context.annotation.ConfigurationClassPostProcessor;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.util.ClassUtils;
 
 /**
  * Checks properties against the definitions of the beans that a start would have, after all
  * conditions and profiles. Creates no bean.
  */
-record DefinitionCheck(SpringApplication application) {
+public record DefinitionCheck(SpringApplication application) {
   /** Checks all beans. An application has started on {@code good}. */
-  void checkAll(ConfigurableEnvironment good, ConfigurableEnvironment next)
+  public void checkAll(ConfigurableEnvironment good, ConfigurableEnvironment next)
       throws InvalidConfigurationException {
     check(good, next, true);
   }
 
   /** Checks the beans that {@code next} adds. A running application checks its own beans better. */
-  void checkAdded(ConfigurableEnvironment good, ConfigurableEnvironment next)
+  public void checkAdded(ConfigurableEnvironment good, ConfigurableEnvironment next)
       throws InvalidConfigurationException {
     check(good, next, false);
   }
@@ -39,7 +40,7 @@ record DefinitionCheck(SpringApplication application) {
       check.check(ConfigurationChange.of(before, after), isAll ? name -> true : isAdded);
       check.requirePlaceholders(after, isAdded);
     } catch (RuntimeException e) { // the new values are not the cause
-      LogFactory.getLog(LiveConfiguration.class)
+      LogFactory.getLog(Environments.LOGGER)
           .warn(InvalidConfigurationException.of("The check of the configuration", e).reason());
     }
   }
@@ -62,6 +63,8 @@ record DefinitionCheck(SpringApplication application) {
     for (Object source : application.getAllSources()) {
       if (source instanceof Class<?> type) {
         reader.register(type);
+      } else if (source instanceof String name && ClassUtils.isPresent(name, classes)) {
+        reader.register(ClassUtils.resolveClassName(name, classes));
       }
     }
     var parser = new ConfigurationClassPostProcessor();

@@ -1,4 +1,4 @@
-package io.varve.spring.config;
+package io.varve.spring.config.refresh;
 
 import java.util.Collection;
 import java.util.Iterator;
@@ -17,12 +17,13 @@ import org.springframework.core.env.ConfigurableEnvironment;
  *     through a placeholder
  * @param moved the stored properties whose order differs, which matters only to a map
  */
-record ConfigurationChange(
+public record ConfigurationChange(
     ConfigurableEnvironment before,
     ConfigurableEnvironment after,
     Set<String> names,
     Set<String> moved) {
-  static ConfigurationChange of(ConfigurableEnvironment before, ConfigurableEnvironment after) {
+  public static ConfigurationChange of(
+      ConfigurableEnvironment before, ConfigurableEnvironment after) {
     var old = new EffectiveProperties(before);
     var next = new EffectiveProperties(after);
     Set<String> names = new TreeSet<>(old.names());
@@ -47,7 +48,7 @@ record ConfigurationChange(
     return moved;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return names.isEmpty() && moved.isEmpty();
   }
 
@@ -70,7 +71,7 @@ record ConfigurationChange(
   }
 
   /** Returns the changed properties below {@code prefix}. */
-  List<ConfigurationPropertyName> below(String prefix) {
+  public List<ConfigurationPropertyName> below(String prefix) {
     return below(prefix, names);
   }
 

@@ -1,4 +1,4 @@
-package io.varve.spring.config;
+package io.varve.spring.config.refresh;
 
 import java.lang.reflect.Method;
 import java.util.List;

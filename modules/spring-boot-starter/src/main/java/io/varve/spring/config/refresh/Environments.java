@@ -1,4 +1,4 @@
-package io.varve.spring.config;
+package io.varve.spring.config.refresh;
 
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -12,27 +12,33 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /** Copies environments, and changes the property sources of a running application. */
-final class Environments {
+public final class Environments {
+  /** Begins the name of every property source from Varve. */
+  public static final String STORED = "varve:";
+
+  /** All messages about live configuration have one logger. */
+  static final String LOGGER = "io.varve.spring.config.LiveConfiguration";
+
   private static final String COVER = "varve";
 
   private Environments() {}
 
   /** Returns the sources, without the source through which Spring Boot reads the others. */
-  static List<PropertySource<?>> sourcesOf(ConfigurableEnvironment environment) {
+  public static List<PropertySource<?>> sourcesOf(ConfigurableEnvironment environment) {
     return environment.getPropertySources().stream()
         .filter(
             source -> !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
         .toList();
   }
 
-  static ConfigurableEnvironment copy(ConfigurableEnvironment environment) {
+  public static ConfigurableEnvironment copy(ConfigurableEnvironment environment) {
     return copy(environment, sourcesOf(environment));
   }
 
   /**
    * Returns an environment with these sources, and with the kind and the profiles of {@code model}.
    */
-  static ConfigurableEnvironment copy(
+  public static ConfigurableEnvironment copy(
       ConfigurableEnvironment model, List<PropertySource<?>> sources) {
     ConfigurableEnvironment copy =
         model.getClass().getName().startsWith("org.springframework.boot.")
@@ -46,12 +52,12 @@ final class Environments {
     return copy;
   }
 
-  static void setProfiles(ConfigurableEnvironment target, ConfigurableEnvironment model) {
+  public static void setProfiles(ConfigurableEnvironment target, ConfigurableEnvironment model) {
     target.setActiveProfiles(model.getActiveProfiles());
     target.setDefaultProfiles(model.getDefaultProfiles());
   }
 
-  static List<String> profilesOf(ConfigurableEnvironment environment) {
+  public static List<String> profilesOf(ConfigurableEnvironment environment) {
     return List.of(
         environment.getActiveProfiles().length > 0
             ? environment.getActiveProfiles()
@@ -62,7 +68,7 @@ final class Environments {
    * Makes {@code wanted} the sources of an environment. Readers see all of the change or nothing,
    * because a single source with the whole state covers the list while the list is rearranged.
    */
-  static void install(ConfigurableEnvironment environment, List<PropertySource<?>> wanted) {
+  public static void install(ConfigurableEnvironment environment, List<PropertySource<?>> wanted) {
     MutablePropertySources sources = environment.getPropertySources();
     List<PropertySource<?>> old = sourcesOf(environment);
     Set<PropertySource<?>> staying = Collections.newSetFromMap(new IdentityHashMap<>());
