@@ -3,10 +3,11 @@ package io.varve;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.web.Api;
+import io.varve.client.VarveClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,9 +112,11 @@ final class ServerCache {
       if (WITH_CLUSTER) {
         server.awaitLeader();
       }
-      Api api = server.api();
-      assertThat(api.put("/v1/kv/key", "value").status()).isEqualTo(201);
-      assertThat(api.get("/v1/kv/key").status()).isEqualTo(200);
+      // Not through Api, whose libraries the tests of the starter lack.
+      try (var client = VarveClient.connect(URI.create("http://127.0.0.1:" + server.port()))) {
+        client.put("key", "value");
+        assertThat(client.get("key")).isPresent();
+      }
       server.terminate();
       var _ = server.awaitExit();
     }

@@ -11,6 +11,8 @@ import io.micrometer.observation.transport.SenderContext;
 import io.varve.spring.VarveClientAutoConfiguration;
 import io.varve.spring.VarveClientCustomizer;
 import io.varve.spring.VarveHealthAutoConfiguration;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +58,23 @@ final class SpringClientTest {
               assertThatThrownBy(() -> client.get("k")).isInstanceOf(VarveException.class);
             });
     assertThat(server.requests().getFirst().headers().toString()).contains("Bearer secret-token");
+  }
+
+  @Test
+  void tokenFile_isReadForEachRequest(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("token"), "first\n");
+    server.raw("text/plain", "v").raw("text/plain", "v");
+    application
+        .withPropertyValues(URL + server.uri(), "varve.client.token-file=" + file)
+        .run(
+            context -> {
+              context.getBean(VarveClient.class).get("k");
+              Files.writeString(file, "second\n");
+              context.getBean(VarveClient.class).get("k");
+            });
+    assertThat(server.requests())
+        .extracting(request -> request.header("Authorization").orElseThrow())
+        .containsExactly("Bearer first", "Bearer second");
   }
 
   @Test
