@@ -341,8 +341,8 @@ public final class Cli {
   }
 
   private static int failed(Exception e, CommandContext context, ParseResult parsed) {
-    if (e instanceof VarveException failure
-        && CommandException.behind(failure) instanceof CommandException ofLogin) {
+    CommandException ofLogin = e instanceof VarveException failure ? CommandException.behind(failure) : null;
+    if (ofLogin != null) {
       return failed(ofLogin, context, parsed);
     }
     Exception cause =

@@ -179,7 +179,8 @@ final class CommandContext implements AutoCloseable {
 
   /** Returns the message of a failed call, with a remedy if the connection is at fault. */
   String explain(VarveException failure) {
-    if (CommandException.behind(failure) instanceof CommandException ofLogin) {
+    CommandException ofLogin = CommandException.behind(failure);
+    if (ofLogin != null) {
       return String.valueOf(ofLogin.getMessage());
     }
     return connection == null

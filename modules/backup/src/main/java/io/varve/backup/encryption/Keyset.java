@@ -1,5 +1,6 @@
 package io.varve.backup.encryption;
 
+import com.google.crypto.tink.AccessesPartialKey;
 import com.google.crypto.tink.InsecureSecretKeyAccess;
 import com.google.crypto.tink.KeyStatus;
 import com.google.crypto.tink.KeysetHandle;
@@ -115,6 +116,7 @@ public record Keyset(String primary, Map<String, StreamingAead> keys) {
    * Names a key by its bytes. Under Tink's id, a key with a flipped bit would make every object
    * look damaged, and healing would replace the objects.
    */
+  @AccessesPartialKey
   private static String fingerprint(AesGcmHkdfStreamingKey key) throws GeneralSecurityException {
     MessageDigest digest = MessageDigest.getInstance("SHA-256");
     digest.update("varve backup key".getBytes(StandardCharsets.US_ASCII));
