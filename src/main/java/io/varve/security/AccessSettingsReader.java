@@ -95,8 +95,8 @@ public final class AccessSettingsReader {
       if (written.isAtOrBelow(SecurityProperties.PREFIX)
           && OriginLookup.getOrigin(written.source(), written.name())
               instanceof TextResourceOrigin origin
-          && origin.getResource() instanceof Resource file) {
-        texts.computeIfAbsent(file, AccessSettingsReader::textOf);
+          && origin.getResource() != null) {
+        texts.computeIfAbsent(origin.getResource(), AccessSettingsReader::textOf);
       }
     }
     return texts;

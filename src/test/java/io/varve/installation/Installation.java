@@ -36,18 +36,6 @@ public final class Installation implements AutoCloseable {
 
   static final Path EXAMPLE = Path.of("docs", "examples", "installation");
 
-  /** What docs/operate/teams.md adds to the cluster. */
-  private static final String TEAMS =
-      """
-      varve.backup.keyset-file: %s
-      varve.security.jwt: {issuer-uri: "%s", client-id: varve}
-      varve.security.grants:
-        platform: {groups: [platform], roles: [admin, writer]}
-        pay: {groups: [payments], roles: [writer], prefixes: [pay/, shared/], write-prefixes: [pay/]}
-        web: {groups: [web], roles: [writer], prefixes: [web/, shared/], write-prefixes: [web/]}
-      varve.security.secret-prefixes: [pay/secrets/, web/secrets/]
-      """;
-
   private static final String HOST = "127.0.0.1";
 
   private final List<Integer> apiPorts = FreePorts.find(NODES.size());
@@ -136,7 +124,7 @@ public final class Installation implements AutoCloseable {
     Files.writeString(
         home.resolve("application.yml"),
         localized("application.yml")
-            + TEAMS.formatted(keyset(), provider().uri())
+            + teams(keyset(), provider().uri())
             + sharedSettings
             + String.join("\n", settings));
     launches++;
@@ -238,5 +226,19 @@ public final class Installation implements AutoCloseable {
     if (provider != null) {
       provider.close();
     }
+  }
+
+  /** What docs/operate/teams.md adds to the cluster. */
+  private static String teams(Path keyset, String issuer) {
+    return """
+    varve.backup.keyset-file: %s
+    varve.security.jwt: {issuer-uri: "%s", client-id: varve}
+    varve.security.grants:
+      platform: {groups: [platform], roles: [admin, writer]}
+      pay: {groups: [payments], roles: [writer], prefixes: [pay/, shared/], write-prefixes: [pay/]}
+      web: {groups: [web], roles: [writer], prefixes: [web/, shared/], write-prefixes: [web/]}
+    varve.security.secret-prefixes: [pay/secrets/, web/secrets/]
+    """
+        .formatted(keyset, issuer);
   }
 }

@@ -341,7 +341,8 @@ public final class Cli {
   }
 
   private static int failed(Exception e, CommandContext context, ParseResult parsed) {
-    CommandException ofLogin = e instanceof VarveException failure ? CommandException.behind(failure) : null;
+    CommandException ofLogin =
+        e instanceof VarveException failure ? CommandException.behind(failure) : null;
     if (ofLogin != null) {
       return failed(ofLogin, context, parsed);
     }

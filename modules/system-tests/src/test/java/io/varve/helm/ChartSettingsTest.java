@@ -331,7 +331,7 @@ final class ChartSettingsTest {
 
     assertThat(settings(Chart.render("ci/jwt-values.yaml", values)))
         .containsEntry("varve.security.issuers.staff.issuer-uri", "https://staff.example.com")
-        .containsEntry("varve.security.grants.pay.groups[0]", "payments");
+        .containsEntry("varve.security.grants.pay.groups", "[payments]");
   }
 
   @Test

@@ -116,6 +116,8 @@ public final class UserProject {
     builder.environment().put("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
     // Options for the JDK of the build may be unknown to this one, and a JVM echoes them.
     builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"));
+    // jasypt resolves the placeholders in all variables, and this variable has some of Maven's.
+    builder.environment().remove("MAVEN_CMD_LINE_ARGS");
     return builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
   }
 }

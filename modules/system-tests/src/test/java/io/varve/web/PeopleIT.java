@@ -106,9 +106,6 @@ final class PeopleIT {
   void ordinaryProxy_withASubPath_breaksNothing() throws Exception {
     int port = FreePorts.find(1).getFirst();
     String url = "http://127.0.0.1:" + port + "/varve";
-    String site =
-        "server { listen 127.0.0.1:%s; gzip on; gzip_types *; gzip_min_length 1; location /varve/ {"
-            + " proxy_pass http://127.0.0.1:%s/; proxy_set_header Host $http_host; } }";
     environment.put("VARVE_URL", url);
     try (var issuer = new IdentityProvider(directory, url);
         var server =
@@ -121,7 +118,7 @@ final class PeopleIT {
                 "--varve.security.jwt.client-id=varve",
                 "--varve.security.grants.ada.emails=ada@example.com",
                 "--varve.security.grants.ada.roles=writer");
-        var _ = Nginx.start(directory, port, site.formatted(port, server.port()))) {
+        var _ = Nginx.start(directory, port, compressingSite(port, server.port()))) {
       logIn("ada");
       Path entries =
           Files.write(
@@ -284,5 +281,13 @@ final class PeopleIT {
               });
     }
     browser.run("copy.close()");
+  }
+
+  private static String compressingSite(int port, int serverPort) {
+    return """
+    server { listen 127.0.0.1:%s; gzip on; gzip_types *; gzip_min_length 1;
+      location /varve/ { proxy_pass http://127.0.0.1:%s/; proxy_set_header Host $http_host; } }
+    """
+        .formatted(port, serverPort);
   }
 }

@@ -23,18 +23,6 @@ final class TeamsDocumentIT {
   private static final Path DOCUMENT = Path.of("docs", "operate", "teams.md");
   private static final Pattern FILE = Pattern.compile("(?s)```(?:yaml|nginx)\n# (\\S+)\n(.*?)```");
 
-  /** Stops the servers at the end, and passes the link of a sign-in to the test. */
-  private static final String PROLOGUE =
-      """
-      cd '%s'; export XDG_CONFIG_HOME=$PWD PATH=$PATH:/usr/sbin
-      trap 'kill $(<nginx.pid); pkill -P $!; wait' EXIT
-      eval "real_$(declare -f varve)"
-      varve() {
-        [[ $1 == login ]] || { real_varve "$@"; return; }
-        real_varve "$@" 2>&1 | tee login.txt | sed -E 's/[A-Z]{4}-[A-Z]{4}/WDJB-MJHT/g'
-      }
-      """;
-
   private final List<Integer> ports = FreePorts.find(2);
 
   @Test
@@ -72,7 +60,7 @@ final class TeamsDocumentIT {
               () -> new ProviderPages(browser).confirmDevice(directory.resolve("login.txt"), "ada"),
               Thread::startVirtualThread);
 
-      ShellDocument real = written.runWithCli(ports.get(0), PROLOGUE.formatted(directory));
+      ShellDocument real = written.runWithCli(ports.get(0), prologue(directory));
 
       if (Boolean.getBoolean("varve.documents.write")) {
         real.write(localPage);
@@ -83,5 +71,19 @@ final class TeamsDocumentIT {
       }
       person.join();
     }
+  }
+
+  /** Stops the servers at the end, and passes the link of a sign-in to the test. */
+  private static String prologue(Path directory) {
+    return """
+    cd '%s'; export XDG_CONFIG_HOME=$PWD PATH=$PATH:/usr/sbin
+    trap 'kill $(<nginx.pid); pkill -P $!; wait' EXIT
+    eval "real_$(declare -f varve)"
+    varve() {
+      [[ $1 == login ]] || { real_varve "$@"; return; }
+      real_varve "$@" 2>&1 | tee login.txt | sed -E 's/[A-Z]{4}-[A-Z]{4}/WDJB-MJHT/g'
+    }
+    """
+        .formatted(directory);
   }
 }

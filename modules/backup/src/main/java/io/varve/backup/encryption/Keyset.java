@@ -75,7 +75,8 @@ public record Keyset(String primary, Map<String, StreamingAead> keys) {
     try {
       KeysetHandle.Builder keys =
           existing == null ? KeysetHandle.newBuilder() : KeysetHandle.newBuilder(parse(existing));
-      AesGcmHkdfStreamingKey key = keyOf(KeysetHandle.generateNew(PARAMETERS, RegistryConfiguration.get()).getPrimary());
+      AesGcmHkdfStreamingKey key =
+          keyOf(KeysetHandle.generateNew(PARAMETERS, RegistryConfiguration.get()).getPrimary());
       keys.addEntry(KeysetHandle.importKey(key).withFixedId(idOf(fingerprint(key))).makePrimary());
       return TinkJsonProtoKeysetFormat.serializeKeyset(
           keys.build(), RegistryConfiguration.get(), InsecureSecretKeyAccess.get());

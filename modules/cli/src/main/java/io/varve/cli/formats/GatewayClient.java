@@ -98,7 +98,8 @@ final class GatewayClient implements AutoCloseable {
         HttpRequest.newBuilder(URI.create(base + path))
             .header("Content-Type", "application/json")
             .POST(BodyPublishers.ofString(body.toString()));
-    if (authorization.get() instanceof String header) {
+    String header = authorization.get();
+    if (header != null) {
       request.header("Authorization", header);
     }
     String noResponse = "POST " + path + " got no response from " + base;

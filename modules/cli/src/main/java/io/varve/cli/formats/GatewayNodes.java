@@ -6,6 +6,7 @@ import io.varve.cli.output.ExitCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
@@ -30,7 +31,7 @@ final class GatewayNodes implements AutoCloseable {
     for (var url : connection.urls()) {
       var node = new GatewayClient(url, connection.sslContext(), GatewayClient.TIMEOUT);
       node.authorize(
-          () -> connection.currentToken() instanceof String token ? "Bearer " + token : null);
+          () -> Optional.ofNullable(connection.currentToken()).map("Bearer "::concat).orElse(null));
       nodes.add(node);
     }
   }

@@ -70,10 +70,11 @@ public record KeyDirectory(Path root, VarveKey prefix) {
             path
                 + " is a link or a special file, which could lead out of the directory. Replace it"
                 + " with a file.");
-      } else if (files.put(keyOf(path), path) instanceof Path other) {
+      } else if (files.putIfAbsent(keyOf(path), path) != null) {
         throw new CommandException(
             ExitCode.USAGE,
-            "%s and %s name the same key. Remove one of them.".formatted(other, path));
+            "%s and %s name the same key. Remove one of them."
+                .formatted(files.get(keyOf(path)), path));
       }
     }
   }
@@ -186,7 +187,9 @@ public record KeyDirectory(Path root, VarveKey prefix) {
   private static String escape(Pattern bytes, String text) {
     return bytes
         .matcher(text)
-        .replaceAll(found -> "%%%02X".formatted((int) found.group().charAt(0)));
+        .replaceAll(
+            found ->
+                "%" + HexFormat.of().withUpperCase().toHexDigits((byte) found.group().charAt(0)));
   }
 
   private static String bytesAsText(byte[] bytes) {

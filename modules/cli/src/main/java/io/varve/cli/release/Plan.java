@@ -48,8 +48,8 @@ public record Plan(long revision, List<KeyDifference> differences) {
     stored.forEach(entry -> all.put(entry.key(), new KeyDifference(entry.key(), entry, null)));
     for (Map.Entry<VarveKey, Path> file : files.entrySet()) {
       VarveKey key = file.getKey();
-      VarveEntry before =
-          all.remove(key) instanceof KeyDifference removed ? removed.before() : null;
+      KeyDifference removed = all.remove(key);
+      VarveEntry before = removed == null ? null : removed.before();
       byte[] bytes = Files.readAllBytes(file.getValue());
       if (before == null || !Arrays.equals(before.value().bytes(), bytes)) {
         VarveValue value = valueOf(bytes, key, before);

@@ -146,9 +146,8 @@ public final class Rollout {
    */
   private Scan rangeOfTag(String name) {
     try {
-      return client.tags(scope).get(name).prefix() instanceof VarveKey prefix
-          ? Scan.prefix(prefix)
-          : Scan.all();
+      VarveKey prefix = client.tags(scope).get(name).prefix();
+      return prefix == null ? Scan.all() : Scan.prefix(prefix);
     } catch (VarveException e) {
       if (scope.prefix() == null || !e.code().equals("TAG_NOT_FOUND")) {
         throw e;

@@ -66,14 +66,14 @@ final class Tally {
   private void add(String caller, Report report, long revision) {
     List<String> instance = List.of(caller, report.instance());
     boolean hasExamined = report.revision() >= revision;
-    boolean hasFailedToStart =
-        report.state() == Report.State.REJECTED && report.appliedRevision() == null;
+    Long applied = report.appliedRevision();
+    boolean hasFailedToStart = report.state() == Report.State.REJECTED && applied == null;
     if (report.state() == Report.State.STOPPED || (hasFailedToStart && !hasExamined)) {
       votes.computeIfPresent(instance, (_, vote) -> vote.answer == Answer.SILENT ? null : vote);
     } else if (!hasExamined) {
       votes.put(instance, new Vote(caller, Answer.SILENT, report.instance()));
     } else if (report.state() == Report.State.REJECTED
-        && report.appliedRevision() instanceof Long applied
+        && applied != null
         && applied >= revision
         && applied < report.revision()) {
       votes.put(instance, new Vote(caller, Answer.APPLIED, null)); // it rejects a later change
