@@ -266,7 +266,7 @@ final class EtcdClusterIT {
     }
 
     assertThat(https(find(false), "/v1/history?key=etcd/k/any/key"))
-        .contains("\"author\":\"token:kube\"");
+        .contains("\"author\":\"cert:kube\"");
   }
 
   @Test
