@@ -40,6 +40,10 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class Login {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  /** Includes the first TLS handshake of a new process, which takes seconds on a busy machine. */
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(10);
 
   /** RFC 8628, section 3.5. */
@@ -215,7 +219,7 @@ public final class Login {
     HttpClient.Builder builder =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(3));
+            .connectTimeout(CONNECT_TIMEOUT);
     SSLContext context = tls.get();
     String failure = "";
     try (HttpClient http = (context == null ? builder : builder.sslContext(context)).build()) {
