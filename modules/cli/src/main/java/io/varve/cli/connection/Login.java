@@ -27,7 +27,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
-import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.commons.io.function.IOSupplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -66,7 +65,7 @@ public final class Login {
     this.urls = urls;
     this.tls = tls;
     String server = urls.stream().map(Login::base).sorted().collect(Collectors.joining(","));
-    this.file = directory.resolve(DigestUtils.sha256Hex(server) + ".json");
+    this.file = directory.resolve(NewTokenCommand.sha256(server) + ".json");
   }
 
   boolean exists() {

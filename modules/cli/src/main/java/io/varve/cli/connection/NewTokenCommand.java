@@ -200,7 +200,8 @@ public final class NewTokenCommand {
     return name.matches("[a-z0-9]+");
   }
 
-  private static String sha256(String token) {
+  /** Uses only the JDK, because every command hashes the URL of its sign-in. */
+  static String sha256(String token) {
     try {
       return HexFormat.of()
           .formatHex(

@@ -224,7 +224,7 @@ record BeanCheck(ConfigurableListableBeanFactory beans, PropertiesBinder binder)
    * Describes a binding failure. Spring's own messages are not used, because they quote the value,
    * which may be a secret.
    */
-  private static String explain(RuntimeException failure, PropertiesBean bean) {
+  private String explain(RuntimeException failure, PropertiesBean bean) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof BindValidationException invalid) {
         String root = invalid.getValidationErrors().getName().toString();
@@ -244,15 +244,11 @@ record BeanCheck(ConfigurableListableBeanFactory beans, PropertiesBinder binder)
         : "The properties " + bean.prefix() + " do not bind.";
   }
 
-  private static String explain(String root, ObjectError error) {
+  private String explain(String root, ObjectError error) {
     String property =
         error instanceof FieldError field
             ? root + "." + DataObjectPropertyName.toDashedForm(field.getField())
             : root;
-    return property
-        + " "
-        + Objects.requireNonNullElse(
-            JakartaValidation.fixedMessage(error), "fails the check " + error.getCode())
-        + ".";
+    return property + " " + binder.describe(error) + ".";
   }
 }

@@ -1,8 +1,11 @@
 package io.varve.spring.config.refresh;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.convert.ConverterNotFoundException;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.validation.ObjectError;
 import org.springframework.validation.Validator;
 
 /** Binds properties to objects in the same way as Spring Boot binds them to beans. */
@@ -42,6 +46,7 @@ final class PropertiesBinder {
   private static final String BEAN_VALIDATOR = "defaultValidator";
 
   private final @Nullable ConfigurableApplicationContext context;
+  private final Set<String> fixedMessages = new HashSet<>();
   private @Nullable Validator constraints;
 
   /** Creates a binder. {@code context} is null before the start, when no bean may be created. */
@@ -167,7 +172,7 @@ final class PropertiesBinder {
                 ? context.getBean(BEAN_VALIDATOR, Validator.class)
                 : JakartaValidation.newValidator();
       }
-      validators.add(constraints);
+      validators.add(notingFixedMessages(constraints));
     }
     if (Validator.class.isAssignableFrom(bean.type())) {
       validators.add(
@@ -175,5 +180,25 @@ final class PropertiesBinder {
               Validator.class, (itself, errors) -> itself.validate(itself, errors)));
     }
     return validators;
+  }
+
+  /** Spring Boot's copy of an error no longer tells where its message is from. */
+  private Validator notingFixedMessages(Validator validator) {
+    return Validator.forInstanceOf(
+        Object.class,
+        (target, errors) -> {
+          if (validator.supports(target.getClass())) {
+            validator.validate(target, errors);
+            errors.getAllErrors().stream()
+                .flatMap(error -> Stream.ofNullable(JakartaValidation.fixedMessage(error)))
+                .forEach(fixedMessages::add);
+          }
+        });
+  }
+
+  /** Returns the message of a failed validation, unless that message may quote a value. */
+  String describe(ObjectError error) {
+    String message = String.valueOf(error.getDefaultMessage());
+    return fixedMessages.contains(message) ? message : "fails the check " + error.getCode();
   }
 }
