@@ -144,7 +144,7 @@ final class RolloutIT {
       browser.click("Save");
       browser.awaitText("Save invalid YAML?");
       assertThat(browser.find("dialog").getText()).containsIgnoringCase("line 2");
-      browser.answer("Cancel");
+      browser.answer("Keep editing");
 
       browser.type("accounts.max-amount: 0");
       browser.click("Save");
