@@ -185,6 +185,7 @@ final class DataApiBeansIT {
             methods.forEachEntry(
                 (method, operation) -> {
                   if (!path.startsWith("/v1/admin/")
+                      && !path.equals("/v1/reports") // reports are not in the store
                       && !operation.at("/tags/0").asString().equals("Admin")) {
                     documented.add(method.toUpperCase(Locale.ROOT) + " " + path);
                   }
