@@ -64,6 +64,8 @@
     <varve.scm/>
     <!-- The libraries for users set this to false, and get sources, Javadoc and a POM of their own in a release. -->
     <varve.internal>true</varve.internal>
+    <!-- The libraries that have a module-info.java set this to false. Javadoc and japicmp then see only what they export. -->
+    <varve.has-no-module>true</varve.has-no-module>
     <!-- Only the service runs. -->
     <spring-boot.run.skip>true</spring-boot.run.skip>
 
@@ -205,6 +207,8 @@
             <arg>-Xlint:all,-processing</arg>
             <arg>-Werror</arg>
           </compilerArgs>
+          <!-- Tests use internal packages, and the fixtures of other modules. -->
+          <useModulePath>false</useModulePath>
         </configuration>
       </plugin>
       <plugin>
@@ -213,6 +217,7 @@
           <!-- Host names are cached for a second, as in the server. -->
           <argLine>@{argLine} ${varve.test.jvm-args} ${varve.test.c1} -Dsun.net.inetaddr.ttl=1</argLine>
           <includes><include>**/*Test.java</include></includes>
+          <useModulePath>false</useModulePath>
           <groups>${varve.tags}</groups>
           <reportNameSuffix>${varve.tier}</reportNameSuffix>
           <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
@@ -251,6 +256,7 @@
         <configuration>
           <argLine>@{argLine} ${varve.test.jvm-args} ${varve.test.c1}</argLine>
           <includes><include>**/*IT.java</include></includes>
+          <useModulePath>false</useModulePath>
           <groups>${varve.tags}</groups>
           <reportNameSuffix>${varve.tier}</reportNameSuffix>
           <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
@@ -320,8 +326,7 @@
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
             <bottom>Licensed under the Apache License, Version 2.0.</bottom>
-            <!-- The libraries have no module descriptors, so Javadoc reads the class path, as the compiler does. -->
-            <legacyMode>true</legacyMode>
+            <legacyMode>${varve.has-no-module}</legacyMode>
             <!-- The plugin would link to the Javadoc of other modules at an address where there is none. -->
             <detectOfflineLinks>false</detectOfflineLinks>
           </configuration>
@@ -412,6 +417,53 @@
                   <updatePomFile>false</updatePomFile>
                   <outputDirectory>${project.build.directory}</outputDirectory>
                   <flattenedPomFilename>${project.build.finalName}.pom</flattenedPomFilename>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- Fails if the API of the client or the library is incompatible with the release in -Dvarve.api.baseline=VERSION. -->
+    <profile>
+      <id>api</id>
+      <activation><property><name>varve.api.baseline</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <version>0.27.0</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals><goal>cmp</goal></goals>
+                <configuration>
+                  <skip>${varve.has-no-module}</skip>
+                  <oldVersion>
+                    <dependency>
+                      <groupId>io.varve</groupId>
+                      <artifactId>${project.artifactId}</artifactId>
+                      <version>${varve.api.baseline}</version>
+                    </dependency>
+                  </oldVersion>
+                  <parameter>
+                    <!-- The packages that the module descriptors export. -->
+                    <includes>
+                      <include>io.varve.client</include>
+                      <include>io.varve.embedded</include>
+                      <include>io.varve.model.api</include>
+                    </includes>
+                    <excludes>
+                      <exclude>io.varve.client.internal</exclude>
+                      <exclude>@io.varve.client.internal.Internal</exclude>
+                    </excludes>
+                    <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                    <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                    <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+                    <ignoreNonResolvableArtifacts>false</ignoreNonResolvableArtifacts>
+                  </parameter>
                 </configuration>
               </execution>
             </executions>

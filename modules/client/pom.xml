@@ -17,6 +17,7 @@
   <properties>
     <java.version>17</java.version>
     <varve.internal>false</varve.internal>
+    <varve.has-no-module>false</varve.has-no-module>
   </properties>
 
   <dependencies>
@@ -56,11 +57,6 @@
       <!-- The tests of the starter use the scripted server. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifestEntries><Automatic-Module-Name>io.varve.client</Automatic-Module-Name></manifestEntries>
-          </archive>
-        </configuration>
         <executions>
           <execution>
             <id>test-jar</id>

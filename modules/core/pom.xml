@@ -17,6 +17,7 @@
   <properties>
     <varve.races.skip>${skipTests}</varve.races.skip>
     <varve.internal>false</varve.internal>
+    <varve.has-no-module>false</varve.has-no-module>
   </properties>
 
   <dependencies>
@@ -71,11 +72,6 @@
       <!-- The tests of other modules use the fixtures of these tests. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifestEntries><Automatic-Module-Name>io.varve.core</Automatic-Module-Name></manifestEntries>
-          </archive>
-        </configuration>
         <executions>
           <execution>
             <id>test-jar</id>
@@ -86,23 +82,5 @@
         </executions>
       </plugin>
     </plugins>
-    <pluginManagement>
-      <plugins>
-        <!-- Only the public API, as the description of the package "embedded" defines it. -->
-        <plugin>
-          <artifactId>maven-javadoc-plugin</artifactId>
-          <configuration>
-            <sourceFileIncludes>
-              <include>io/varve/embedded/*.java</include>
-              <include>io/varve/model/Durability.java</include>
-              <include>io/varve/model/ErrorCode.java</include>
-              <include>io/varve/model/StoreException.java</include>
-            </sourceFileIncludes>
-            <!-- These sources use internal types. -->
-            <additionalOptions>-sourcepath '${project.build.sourceDirectory}'</additionalOptions>
-          </configuration>
-        </plugin>
-      </plugins>
-    </pluginManagement>
   </build>
 </project>

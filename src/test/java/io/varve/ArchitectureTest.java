@@ -20,9 +20,13 @@ import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.varve.client.VarveClient;
+import io.varve.client.internal.Internal;
 import io.varve.mvcc.MvccStore;
 import io.varve.store.SessionTransactionManager;
 import io.varve.store.StoreManager;
@@ -33,6 +37,7 @@ import io.varve.txn.bulk.AdaptiveBatchWriter;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -41,6 +46,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules that hold the structure of the code together. */
 final class ArchitectureTest {
@@ -515,6 +522,9 @@ final class ArchitectureTest {
             .matching(ROOT + ".(**)")
             .should()
             .beFreeOfCycles()
+            // VarveClient hands out the types of all its packages, and these use its values (ADR
+            // 55).
+            .ignoreDependency(inLayers("client"), inLayers("client"))
             .because("packages in a cycle are one package"));
   }
 
@@ -589,6 +599,7 @@ final class ArchitectureTest {
                 qualified("cluster.control"),
                 qualified("cluster.model"),
                 qualified("model"),
+                qualified("model.api"),
                 "java.lang..",
                 "java.util",
                 "java.util.function",
@@ -692,11 +703,12 @@ final class ArchitectureTest {
     check(
         noClasses()
             .that()
-            .resideInAPackage(qualified("client"))
+            .resideInAPackage(qualified("client.."))
             .should()
             .dependOnClassesThat()
             .resideOutsideOfPackages(
-                qualified("client"),
+                qualified("client.."),
+                "com.fasterxml.jackson.annotation..",
                 "java..",
                 "javax.net.ssl..",
                 "tools.jackson..",
@@ -705,6 +717,43 @@ final class ArchitectureTest {
                 "org.jspecify.annotations..",
                 "com.google.errorprone.annotations..")
             .because("an application takes the client alone, without the server's libraries"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"admin", "lock", "queue", "report", "watch"})
+  void featureOfTheClient_isUsedOnlyByVarveClient(String feature) {
+    check(
+        noClasses()
+            .that()
+            .resideInAPackage(qualified("client.."))
+            .and()
+            .resideOutsideOfPackage(qualified("client." + feature))
+            .and()
+            .doNotBelongToAnyOf(VarveClient.class)
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(qualified("client." + feature))
+            .because("a service that does not use a feature need not read it"));
+  }
+
+  @Test
+  void client_hidesItsInternals_andHasOneWayOfNaming() {
+    List<JavaClass> api =
+        MAIN.stream()
+            .filter(type -> type.getPackageName().matches("io\\.varve\\.client(?!\\.internal).*"))
+            .filter(
+                type -> type.isTopLevelClass() && type.getModifiers().contains(JavaModifier.PUBLIC))
+            .toList();
+    assertThat(api)
+        .extracting(JavaClass::getSimpleName)
+        .isNotEmpty()
+        .as("a name has the prefix Varve exactly if it would otherwise be a single word")
+        .allMatch(name -> name.matches("Varve[A-Z][a-z]+|(?!Varve|Client)([A-Z][a-z]+){2,}"));
+    assertThat(api.stream().flatMap(type -> type.getCodeUnits().stream()))
+        .filteredOn(member -> member.getModifiers().contains(JavaModifier.PUBLIC))
+        .filteredOn(member -> !member.isAnnotatedWith(Internal.class))
+        .flatMap(JavaCodeUnit::getAllInvolvedRawTypes)
+        .noneMatch(type -> type.getPackageName().contains(".internal"));
   }
 
   @Test

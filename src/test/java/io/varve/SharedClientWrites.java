@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 import io.varve.client.ConditionalTransaction;
 import io.varve.client.OperationResults;
 import io.varve.client.RetryPolicy;
-import io.varve.client.Scan;
 import io.varve.client.UnknownOutcomeException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
+import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
 import java.net.URI;
 import java.time.Duration;
@@ -150,7 +150,7 @@ final class SharedClientWrites implements AutoCloseable {
       case ADD -> run(trace);
       case APPEND -> run(VarveOperation.append(QUEUE, VarveValue.text(name)), trace);
       case POP ->
-          run(VarveOperation.pop(Scan.prefix(QUEUE).pageSize(1)), trace)
+          run(VarveOperation.pop(VarveScan.prefix(QUEUE).pageSize(1)), trace)
               .popped(0)
               .forEach(entry -> popped.add(entry.text()));
       case TRANSACT ->
@@ -183,7 +183,7 @@ final class SharedClientWrites implements AutoCloseable {
     List<String> elements = new ArrayList<>(popped);
     long counted = 0;
     try (VarveClient direct = VarveClient.connect(URI.create("http://127.0.0.1:" + serverPort));
-        Stream<VarveEntry> entries = direct.scan(Scan.all())) {
+        Stream<VarveEntry> entries = direct.scan(VarveScan.all())) {
       for (VarveEntry entry : entries.toList()) {
         String key = entry.key().text();
         if (key.startsWith(RUNS)) {

@@ -49,6 +49,7 @@ public final class UnreliableProxy implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration LONGEST_DELAY = Duration.ofMillis(100);
   private static final int BACKLOG = 200;
+  private static final int LONGEST_WATCH_BYTES = 2_000;
 
   /** A late request follows after each new request with a chance of one in this number. */
   private static final int LATE_ONE_IN = 16;
@@ -160,6 +161,10 @@ public final class UnreliableProxy implements AutoCloseable {
           shared.incrementAndGet();
         }
         goesOn = response != null && pass(response, fault, client);
+        if (goesOn && response != null && response.isEndless()) {
+          passUntilCut(replies, client);
+          return;
+        }
         if (fault == Fault.REPEAT_LATE) {
           late.add(request);
         } else if (random.nextInt(LATE_ONE_IN) == 0) {
@@ -234,6 +239,14 @@ public final class UnreliableProxy implements AutoCloseable {
     int cut = fault == Fault.CUT_RESPONSE ? 1 + random.nextInt(response.body().length + 1) : 0;
     client.getOutputStream().write(response.bytes(), 0, response.bytes().length - cut);
     return cut == 0 && !response.isLast();
+  }
+
+  /** Passes the body of a watch on, and ends it at any byte. */
+  private void passUntilCut(InputStream body, Socket client) throws IOException {
+    int left = random.nextInt(LONGEST_WATCH_BYTES);
+    for (int next = body.read(); next >= 0 && left-- > 0; next = body.read()) {
+      client.getOutputStream().write(next);
+    }
   }
 
   @Override

@@ -10,7 +10,7 @@ import io.varve.etcd.server.GrpcServer;
 import io.varve.etcd.store.RowLayout;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccSettings;
 import io.varve.runtime.ListenerLog;

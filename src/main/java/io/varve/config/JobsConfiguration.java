@@ -20,6 +20,7 @@ import io.varve.mvcc.gc.PruneResult;
 import io.varve.schedules.JobIntervals;
 import io.varve.schedules.JobSchedules;
 import io.varve.store.StoreManager;
+import io.varve.web.data.write.StoredResponse;
 import java.util.List;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -73,7 +74,7 @@ final class JobsConfiguration {
 
   @Bean
   ExpiryJob expiryJob(StoreManager storeManager) {
-    return new ExpiryJob(storeManager);
+    return new ExpiryJob(storeManager, StoredResponse::isOfKey);
   }
 
   @Bean

@@ -1,6 +1,7 @@
 package io.varve.config;
 
 import io.varve.backpressure.WriteAdmission;
+import io.varve.config.settings.BackupProperties;
 import io.varve.config.settings.LogProperties;
 import io.varve.config.settings.StoreProperties;
 import io.varve.jobs.FlushJob;
@@ -17,6 +18,7 @@ import io.varve.storage.DelegatingStorageService;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.store.MvccTransactionManager;
+import io.varve.store.ServerOnlyFile;
 import io.varve.store.SessionFactory;
 import io.varve.store.SessionScope;
 import io.varve.store.SessionTransactionManager;
@@ -24,6 +26,7 @@ import io.varve.store.StoreManager;
 import io.varve.store.StoreManager.ReopenSettings;
 import io.varve.store.StoreOpener;
 import java.time.InstantSource;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -85,12 +88,20 @@ final class StoreConfiguration {
       MemoryBudget memory,
       AccessRules access,
       DirectoryPreparation preparation,
+      BackupProperties backup,
       ObjectProvider<OwnedRange> owned) {
     access.check();
     memory.check();
     owned.forEach(range -> RetentionCheck.requireUnsplit(range, settings.retention()));
     StoreOpener opener = new StoreOpener(engine, settings, clock);
     preparation.run(replication -> opener.with(replication).open(MvccListener.NONE, null));
-    return opener.start(sessions, events, reopen, log.directory(store.dataDir()));
+    StoreManager stores = opener.start(sessions, events, reopen, log.directory(store.dataDir()));
+    ServerOnlyFile.write(
+        store.dataDir(),
+        Stream.concat(
+                owned.stream().map(OwnedRange::owner),
+                Stream.ofNullable(backup.isEnabled() ? "continuous backup" : null))
+            .toList());
+    return stores;
   }
 }

@@ -1,8 +1,8 @@
 package io.varve.health;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.storage.StorageService;
 import io.varve.store.MvccTransactionManager;
 import io.varve.store.StoreManager;

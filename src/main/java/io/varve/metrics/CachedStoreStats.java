@@ -3,7 +3,7 @@ package io.varve.metrics;
 import io.varve.checkpoint.Checkpoint;
 import io.varve.checkpoint.CheckpointManifest;
 import io.varve.checkpoint.CheckpointService;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.RetentionStatus;
 import io.varve.mvcc.read.KeyCounter;
 import io.varve.store.StoreManager;

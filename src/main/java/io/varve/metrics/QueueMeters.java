@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.model.KeyRange;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.coordination.Coordinator;
 import io.varve.txn.coordination.JobState;

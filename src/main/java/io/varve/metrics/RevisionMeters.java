@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.clock.StoreClock;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.Hold;
 import io.varve.model.history.RetentionStatus;
 import io.varve.model.status.StoreStatus;

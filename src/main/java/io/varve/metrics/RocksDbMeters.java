@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.status.EngineTickers;
 import io.varve.model.status.StorageStats;
 import io.varve.storage.StorageService;

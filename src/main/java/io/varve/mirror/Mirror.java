@@ -1,23 +1,23 @@
 package io.varve.mirror;
 
-import io.varve.client.Problem;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveProblem;
+import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
-import io.varve.client.WatchEvent;
-import io.varve.client.WatchStream;
+import io.varve.client.watch.WatchEvent;
+import io.varve.client.watch.WatchStream;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.MirrorErrors;
 import io.varve.model.MirrorPosition;
-import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.Attribution;
 import io.varve.model.status.StoreState;
 import io.varve.store.StoreManager;
@@ -85,7 +85,7 @@ public final class Mirror implements AutoCloseable {
           ErrorCode.KEY_TOO_LARGE.name(),
           ErrorCode.VALUE_TOO_LARGE.name(),
           ErrorCode.TRANSACTION_TOO_LARGE.name(),
-          Problem.COMMIT_TOO_LARGE);
+          VarveProblem.COMMIT_TOO_LARGE);
 
   /** The errors of a source whose history does not contain the position. */
   private static final Set<String> OTHER_HISTORY =
@@ -286,7 +286,7 @@ public final class Mirror implements AutoCloseable {
       at = mirrors.position(settings.name());
       var watch =
           source
-              .watch(Scan.prefix(VarveKey.of(settings.prefix().array())))
+              .watch(VarveScan.prefix(VarveKey.of(settings.prefix().array())))
               .snapshot()
               .maxCommitBytes(MAX_COMMIT_BYTES)
               .progress(PROGRESS)
@@ -442,7 +442,7 @@ public final class Mirror implements AutoCloseable {
   private void checkOmission() {
     omissionCheckedMs = currentMs;
     List<String> queues =
-        source.queuesLeftOutOf(Scan.prefix(VarveKey.of(settings.prefix().array())));
+        source.queuesLeftOutOf(VarveScan.prefix(VarveKey.of(settings.prefix().array())));
     if (!queues.isEmpty()) { // a queue that is empty now is still left out
       String found = "The jobs of these queues are not mirrored: " + String.join(", ", queues);
       if (omission.isEmpty()) {

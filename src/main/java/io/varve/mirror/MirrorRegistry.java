@@ -1,8 +1,8 @@
 package io.varve.mirror;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.MirroredRange;
 import io.varve.model.StoreErrors;
+import io.varve.model.api.ErrorCode;
 import io.varve.store.StoreManager;
 import io.varve.txn.MirroredRangeManager;
 import java.util.ArrayList;

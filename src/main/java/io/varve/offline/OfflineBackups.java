@@ -9,7 +9,7 @@ import io.varve.backup.encryption.Keyset;
 import io.varve.cli.BackupCheck;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package io.varve.security;
 
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.security.access.Principal;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;

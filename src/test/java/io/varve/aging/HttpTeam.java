@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
-import io.varve.client.HeldLock;
-import io.varve.client.QueueConsumer;
-import io.varve.client.QueueJob;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
-import io.varve.client.VarveQueue;
+import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
-import io.varve.client.WatchEvent;
-import io.varve.client.WatchStream;
+import io.varve.client.lock.HeldLock;
+import io.varve.client.queue.QueueConsumer;
+import io.varve.client.queue.QueueJob;
+import io.varve.client.queue.VarveQueue;
+import io.varve.client.watch.WatchEvent;
+import io.varve.client.watch.WatchStream;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +36,7 @@ final class HttpTeam implements AutoCloseable {
     varve = VarveClient.connect(server);
     queue = varve.queue("team/queue");
     consumer = queue.consumer();
-    quiet = varve.watch(Scan.prefix("quiet/")).progress(Duration.ofSeconds(1)).open();
+    quiet = varve.watch(VarveScan.prefix("quiet/")).progress(Duration.ofSeconds(1)).open();
     quietChange = CompletableFuture.supplyAsync(this::followQuiet, Thread::startVirtualThread);
   }
 
@@ -111,7 +111,7 @@ final class HttpTeam implements AutoCloseable {
     assertThat(queue.size()).isZero();
     assertThat(varve.get("team/logins/all").orElseThrow().value().text())
         .isEqualTo(Integer.toString(hours));
-    assertThat(varve.count(Scan.prefix("team/config/"))).isEqualTo(SETTINGS);
+    assertThat(varve.count(VarveScan.prefix("team/config/"))).isEqualTo(SETTINGS);
   }
 
   @Override

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.S3Server;
 import io.varve.ServerProcess;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
-import io.varve.model.StoreException;
+import io.varve.client.VarveScan;
+import io.varve.model.api.StoreException;
 import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import java.io.IOException;
@@ -312,7 +312,7 @@ final class BackupFaultRun implements AutoCloseable {
   }
 
   private Map<VarveKey, RecordedLoad.Version> stateOfSource(long revision) {
-    try (Stream<VarveEntry> entries = client.at(revision).scan(Scan.all())) {
+    try (Stream<VarveEntry> entries = client.at(revision).scan(VarveScan.all())) {
       return entries.collect(
           Collectors.toMap(
               VarveEntry::key, entry -> RecordedLoad.Version.of(entry.revision(), entry.value())));

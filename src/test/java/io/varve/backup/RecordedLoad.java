@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.ServerProcess;
 import io.varve.client.ConditionalTransaction;
 import io.varve.client.RetryPolicy;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
+import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
 import io.varve.model.Value;
 import java.net.URI;
@@ -111,7 +111,7 @@ final class RecordedLoad implements AutoCloseable {
     String lease = LEASES + index % 10;
     Duration ttl = Duration.ofMillis(random.nextInt(500, 5000));
     return switch (random.nextInt(20)) {
-      case 0 -> VarveOperation.deleteRange(Scan.range(key(index), key(index + 10)));
+      case 0 -> VarveOperation.deleteRange(VarveScan.range(key(index), key(index + 10)));
       case 1, 2, 3 -> new VarveOperation.Delete(key(index));
       case 4, 5 -> VarveOperation.touch(lease, ttl);
       case 6 -> VarveOperation.put(lease, bytes(random, 2000).expiringAfter(ttl));
@@ -148,7 +148,7 @@ final class RecordedLoad implements AutoCloseable {
         yield state -> state.put(key, version);
       }
       case VarveOperation.Delete(VarveKey key) -> state -> state.remove(key);
-      case VarveOperation.DeleteRange(Scan range) ->
+      case VarveOperation.DeleteRange(VarveScan range) ->
           state -> state.subMap(range.start(), range.end()).clear();
       default -> _ -> {};
     };

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.S3Server;
 import io.varve.ServerProcess;
-import io.varve.model.ErrorCode;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import java.io.IOException;

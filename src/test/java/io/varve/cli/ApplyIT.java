@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.VarveApplication;
 import io.varve.cli.CommandLineRunner.Ended;
-import io.varve.client.LogEntry;
-import io.varve.client.Report;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
+import io.varve.client.VarveScan;
+import io.varve.client.history.LogEntry;
+import io.varve.client.report.VarveReport;
 import io.varve.web.TokenFixture;
 import java.io.IOException;
 import java.net.URI;
@@ -92,24 +92,24 @@ final class ApplyIT {
   }
 
   private List<Long> commits() {
-    return client("ci").log(Scan.prefix(prefix)).map(LogEntry::revision).toList();
+    return client("ci").log(VarveScan.prefix(prefix)).map(LogEntry::revision).toList();
   }
 
   private String limit() {
     return run("get", prefix + "limit").out();
   }
 
-  private void report(String caller, Report.State state) {
+  private void report(String caller, VarveReport.State state) {
     client(caller)
         .reports()
         .send(
-            new Report(
+            new VarveReport(
                 "one",
                 List.of(prefix),
                 state,
                 commits().getFirst(),
                 0L,
-                state == Report.State.APPLIED ? null : "limit is odd."));
+                state == VarveReport.State.APPLIED ? null : "limit is odd."));
   }
 
   /** Releases the limit 2, and calls {@code answer} from the commit until the command ends. */
@@ -142,7 +142,7 @@ final class ApplyIT {
 
     assertThat(commits())
         .hasSize(2)
-        .startsWith(client("ci").tags(Scan.prefix(prefix)).get("v2").revision());
+        .startsWith(client("ci").tags(VarveScan.prefix(prefix)).get("v2").revision());
   }
 
   @Test
@@ -164,7 +164,7 @@ final class ApplyIT {
     assertThat(apply().err()).contains("--force");
     assertThat(limit()).isEqualTo("1");
     assertThat(apply("--force").code()).isZero();
-    assertThat(client("ci").scan(Scan.prefix(prefix))).isEmpty();
+    assertThat(client("ci").scan(VarveScan.prefix(prefix))).isEmpty();
   }
 
   @Test
@@ -217,7 +217,9 @@ final class ApplyIT {
     Ended ended =
         releaseWith(
             () ->
-                report("app", limit().equals("2") ? Report.State.REJECTED : Report.State.APPLIED));
+                report(
+                    "app",
+                    limit().equals("2") ? VarveReport.State.REJECTED : VarveReport.State.APPLIED));
 
     assertThat(ended.code()).isEqualTo(3);
     assertThat(ended.out())
@@ -233,7 +235,7 @@ final class ApplyIT {
         releaseWith(
             () -> {
               var _ = client("ci").put(prefix + "limit", "3");
-              report("app", Report.State.REJECTED);
+              report("app", VarveReport.State.REJECTED);
             });
 
     assertThat(ended.out()).contains("NOT reverted");
@@ -246,8 +248,8 @@ final class ApplyIT {
     Ended ended =
         releaseWith(
             () -> {
-              report("reader", Report.State.REJECTED);
-              report("app", Report.State.APPLIED);
+              report("reader", VarveReport.State.REJECTED);
+              report("app", VarveReport.State.APPLIED);
             });
 
     assertThat(ended.code()).isZero();
@@ -257,7 +259,7 @@ final class ApplyIT {
 
   @Test
   void silence_isNoSuccess() {
-    report("app", Report.State.APPLIED);
+    report("app", VarveReport.State.APPLIED);
 
     Ended ended = run("put", prefix + "limit", "2", "--wait", "--judge=token:app", "--timeout=1ms");
 
@@ -277,12 +279,12 @@ final class ApplyIT {
   void reports_makeNoCommit_andBelongToTheReadersOfThePrefix() {
     long before = commits().getFirst();
 
-    report("app", Report.State.RESTART);
+    report("app", VarveReport.State.RESTART);
 
     assertThat(run("instances", "--prefix", prefix).out())
         .startsWith("caller: token:app  instance: one  state: RESTART");
-    assertThat(client("stranger").reports().list(Scan.all()).reports()).isEmpty();
-    assertThatThrownBy(() -> report("stranger", Report.State.APPLIED))
+    assertThat(client("stranger").reports().list(VarveScan.all()).reports()).isEmpty();
+    assertThatThrownBy(() -> report("stranger", VarveReport.State.APPLIED))
         .hasMessageContaining("FORBIDDEN");
     assertThat(client("ci").put(prefix + "limit", "2").revision()).isEqualTo(before + 1);
   }

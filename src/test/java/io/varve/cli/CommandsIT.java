@@ -9,20 +9,20 @@ import io.varve.cli.CommandLineRunner.Ended;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
-import io.varve.client.Conditional;
-import io.varve.client.HeldLock;
-import io.varve.client.QueueConsumer;
-import io.varve.client.QueueJob;
-import io.varve.client.Revert;
-import io.varve.client.RevertResult;
-import io.varve.client.Scan;
-import io.varve.client.StorePoint;
+import io.varve.client.ConditionalResult;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
-import io.varve.client.VarveQueue;
+import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
+import io.varve.client.history.RevertResult;
+import io.varve.client.history.StorePoint;
+import io.varve.client.history.VarveRevert;
+import io.varve.client.lock.HeldLock;
+import io.varve.client.queue.QueueConsumer;
+import io.varve.client.queue.QueueJob;
+import io.varve.client.queue.VarveQueue;
 import io.varve.testing.SyncRecording;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -228,7 +228,7 @@ final class CommandsIT {
     long crlf = client.put("doc/yaml", "new: 0\r\na: 1\r\nc: 3\r\n").revision();
     assertThat(terminal.run("diff", "doc/yaml", "--from", "" + (crlf - 1)).out())
         .contains("only line ends differ");
-    client.deleteRange(Scan.prefix("doc/"));
+    client.deleteRange(VarveScan.prefix("doc/"));
   }
 
   @Test
@@ -278,7 +278,7 @@ final class CommandsIT {
       assertThat(limited.run("queue", "jobs", queue.name()).out())
           .matches("\\S+\tready\t0\t-\tgood\t-\n");
     }
-    client.deleteRange(Scan.prefix("load/a/mail/"));
+    client.deleteRange(VarveScan.prefix("load/a/mail/"));
   }
 
   @Test
@@ -353,7 +353,7 @@ final class CommandsIT {
             .sorted()
             .toList();
     assertThat(shell.run("ls", "level").out().lines()).containsExactlyElementsOf(expected);
-    client.deleteRange(Scan.prefix("level/"));
+    client.deleteRange(VarveScan.prefix("level/"));
   }
 
   @Test
@@ -476,7 +476,7 @@ final class CommandsIT {
 
   private List<String> entries() {
     return client
-        .scan(Scan.prefix("trip/"))
+        .scan(VarveScan.prefix("trip/"))
         .map(entry -> CommandOutput.json(entry).without("revision").toString())
         .toList();
   }
@@ -498,11 +498,11 @@ final class CommandsIT {
     assertThat(ended.code()).as(ended.err()).isZero();
     assertThat(ended.out()).doesNotContain("importedBefore: 0\n");
     assertThat(client.get("load/a/100000").orElseThrow().text()).isEqualTo("changed since");
-    assertThat(client.count(Scan.prefix("load/"))).isEqualTo(30_000);
+    assertThat(client.count(VarveScan.prefix("load/"))).isEqualTo(30_000);
     Ended again = shell.run("import", file.toString());
     assertThat(again.out()).contains("entries: 30000\n", "importedBefore: 0\n");
     assertThat(client.get("load/a/100000").orElseThrow().text()).isEqualTo("v");
-    client.deleteRange(Scan.prefix("load/"));
+    client.deleteRange(VarveScan.prefix("load/"));
   }
 
   @Test
@@ -522,14 +522,15 @@ final class CommandsIT {
     Ended ended = shell.run("import", "--from", "etcd", file.toString());
     assertThat(ended.code()).as(ended.err()).isZero();
     assertThat(ended.err()).contains("With a lease").endsWith(": 1, first /e/2\n");
-    assertThat(client.scan(Scan.prefix("/e/")).map(entry -> entry.value().bytes()))
+    assertThat(client.scan(VarveScan.prefix("/e/")).map(entry -> entry.value().bytes()))
         .containsExactly(new byte[] {0, -1}, new byte[] {'x'}, new byte[0]);
     ended = shell.runWith(consul, "import", "--from", "consul", "--output", "json");
     assertThat(ended.code()).isEqualTo(3);
     assertThat(ended.out()).isEqualTo("{\"entries\":2,\"importedBefore\":0,\"leftOut\":2}\n");
     assertThat(ended.err()).contains("key is empty: 1", "more than 4096 bytes: 1", "With flags");
-    assertThat(client.keys(Scan.prefix("/c/")).map(VarveKey::text)).containsExactly("/c/1", "/c/2");
-    client.deleteRange(Scan.prefix("/"));
+    assertThat(client.keys(VarveScan.prefix("/c/")).map(VarveKey::text))
+        .containsExactly("/c/1", "/c/2");
+    client.deleteRange(VarveScan.prefix("/"));
   }
 
   /** Java has replaced the bytes that it could not read, and two keys would become one. */
@@ -633,7 +634,7 @@ final class CommandsIT {
     Ended ended = shell.run("import", "--from", format, file.toString());
     assertThat(ended.code()).as(ended.err()).isEqualTo(2);
     assertThat(ended.err()).contains(message);
-    assertThat(client.count(Scan.prefix("no/"))).isZero();
+    assertThat(client.count(VarveScan.prefix("no/"))).isZero();
   }
 
   @Test
@@ -671,7 +672,7 @@ final class CommandsIT {
     assertThat(ended.code()).isEqualTo(2);
     assertThat(ended.err()).contains("--no-end-mark", "(2 entries are imported)");
     assertThat(shell.runWith(cut, "import", "--from", format, "--no-end-mark").code()).isZero();
-    client.deleteRange(Scan.prefix("edited/"));
+    client.deleteRange(VarveScan.prefix("edited/"));
   }
 
   @Test
@@ -755,7 +756,7 @@ final class CommandsIT {
     List.of("parts/x", "parts/y", "parts/z").forEach(key -> client.put(key, large));
     long good = client.put("parts/same", "v").revision();
     client.bulkLoad(IntStream.range(0, 5_001).mapToObj(i -> VarveOperation.put("parts/" + i, "v")));
-    client.deleteRange(Scan.range("parts/x", "parts0"));
+    client.deleteRange(VarveScan.range("parts/x", "parts0"));
     String[] revert = {
       "revert", "--prefix", "parts/", "--revision", Long.toString(good), "--in-parts"
     };
@@ -767,14 +768,14 @@ final class CommandsIT {
 
     assertThat(ended.out()).contains("added: 3\nchanged: 0\nremoved: 5001\n");
     assertThat(ended.err()).contains("not atomic").doesNotContain("Cannot");
-    assertThat(client.diffKeys(Scan.prefix("parts/"), StorePoint.of(good), null)).isEmpty();
+    assertThat(client.diffKeys(VarveScan.prefix("parts/"), StorePoint.of(good), null)).isEmpty();
     assertThat(client.admin().holds()).noneMatch(hold -> hold.revision() == good);
-    client.deleteRange(Scan.prefix("parts/"));
+    client.deleteRange(VarveScan.prefix("parts/"));
   }
 
   @Test
   void revertInParts_ofAWriterWithoutTheRightToHold_warnsAndGoesOn() {
-    Scan range = Scan.prefix("load/a/parts/");
+    VarveScan range = VarveScan.prefix("load/a/parts/");
     client.bulkLoad(
         IntStream.range(0, 10_001).mapToObj(i -> VarveOperation.put("load/a/parts/" + i, "v")));
 
@@ -796,13 +797,13 @@ final class CommandsIT {
     String prefix = "guarded" + late + "/";
     long seen = fillBeyondATransaction(prefix);
     var err = new ByteArrayOutputStream();
-    Function<Revert, RevertResult> send =
+    Function<VarveRevert, RevertResult> send =
         part -> {
           if (!part.dryRun() && client.get(prefix + late).isEmpty()) {
             client.put(prefix + late, "v");
           }
           if (client.revertIfUnchanged(part, seen)
-              instanceof Conditional.Applied<RevertResult>(RevertResult result)) {
+              instanceof ConditionalResult.Applied<RevertResult>(RevertResult result)) {
             return result;
           }
           throw new CommandException(ExitCode.CONFLICT, "refused");
@@ -814,12 +815,12 @@ final class CommandsIT {
             send,
             true);
 
-    assertThatThrownBy(() -> parts.run(Revert.of(Scan.prefix(prefix), StorePoint.of(0))))
+    assertThatThrownBy(() -> parts.run(VarveRevert.of(VarveScan.prefix(prefix), StorePoint.of(0))))
         .hasMessage("refused");
     assertThat(err.toString(StandardCharsets.UTF_8).contains("without --if-unchanged-since"))
         .as("says how to finish, if a part was reverted")
         .isEqualTo(late.equals("z"));
-    client.deleteRange(Scan.prefix(prefix));
+    client.deleteRange(VarveScan.prefix(prefix));
   }
 
   /** Returns the revision after the writes. */
@@ -857,7 +858,7 @@ final class CommandsIT {
       assertThat(client.admin().holds()).noneMatch(hold -> hold.revision() == Long.parseLong(good));
     } finally {
       process.destroyForcibly();
-      client.deleteRange(Scan.prefix("stalled/"));
+      client.deleteRange(VarveScan.prefix("stalled/"));
     }
   }
 
@@ -869,7 +870,7 @@ final class CommandsIT {
 
     assertThat(withoutRevisionAndTime("history", "at/a"))
         .containsExactly(file + " token:all @@bob");
-    client.deleteRange(Scan.prefix("at/"));
+    client.deleteRange(VarveScan.prefix("at/"));
   }
 
   @Test
@@ -888,7 +889,7 @@ final class CommandsIT {
         .doesNotContain(override);
     assertThat(shell.run("revert", "--prefix", "bidi/", "--at", override).err())
         .doesNotContain(override);
-    client.deleteRange(Scan.prefix("bidi/"));
+    client.deleteRange(VarveScan.prefix("bidi/"));
   }
 
   @Test
@@ -929,7 +930,7 @@ final class CommandsIT {
     assertThat(shell.run("log", "--prefix", "who/", "--output", "ndjson").out())
         .endsWith(
             "\"author\":\"token:all\",\"message\":\"import\",\"keys\":[\"who/a\",\"who/b\",\"who/c\"]}\n");
-    client.deleteRange(Scan.prefix("who/"));
+    client.deleteRange(VarveScan.prefix("who/"));
   }
 
   private List<String> withoutRevisionAndTime(String... arguments) {
@@ -965,7 +966,7 @@ final class CommandsIT {
     client.delete(VarveKey.of(key));
     Ended ended = shell.run("import", file);
     assertThat(ended.code()).as(ended.err()).isZero();
-    assertThat(client.pop(Scan.prefix("largest/")))
+    assertThat(client.pop(VarveScan.prefix("largest/")))
         .extracting(VarveEntry::value)
         .containsExactly(value);
   }

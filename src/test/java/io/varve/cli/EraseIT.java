@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.Secret;
 import io.varve.ServerProcess;
-import io.varve.client.QueueConsumer;
 import io.varve.client.VarveClient;
+import io.varve.client.queue.QueueConsumer;
 import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import java.io.IOException;

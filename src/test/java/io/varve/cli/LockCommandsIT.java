@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
 import io.varve.cli.CommandLineRunner.Ended;
-import io.varve.client.HeldLock;
-import io.varve.client.JobInfo;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
+import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
+import io.varve.client.lock.HeldLock;
+import io.varve.client.queue.JobInfo;
 import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -105,7 +105,7 @@ final class LockCommandsIT {
     assertThat(client.queue("old").deadLetters(10))
         .map(JobInfo::error)
         .containsExactly("no address");
-    assertThat(client.count(Scan.prefix("old/"))).isZero();
+    assertThat(client.count(VarveScan.prefix("old/"))).isZero();
     assertThat(shell.run("export", "--prefix", "old").err())
         .contains("does not contain the jobs of these queues: old");
   }

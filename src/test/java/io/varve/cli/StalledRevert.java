@@ -1,10 +1,10 @@
 package io.varve.cli;
 
-import io.varve.client.Revert;
-import io.varve.client.RevertResult;
-import io.varve.client.Scan;
-import io.varve.client.StorePoint;
 import io.varve.client.VarveClient;
+import io.varve.client.VarveScan;
+import io.varve.client.history.RevertResult;
+import io.varve.client.history.StorePoint;
+import io.varve.client.history.VarveRevert;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -24,7 +24,7 @@ final class StalledRevert {
   public static void main(String[] arguments) {
     try (VarveClient client =
         VarveClient.builder(URI.create(arguments[0])).token(arguments[1]).build()) {
-      Function<Revert, RevertResult> send =
+      Function<VarveRevert, RevertResult> send =
           part -> {
             RevertResult result = client.revert(part);
             if (!part.dryRun()) {
@@ -36,8 +36,8 @@ final class StalledRevert {
       var _ =
           new RevertInParts(client, shell(System.err), send, false)
               .run(
-                  Revert.of(
-                      Scan.prefix(arguments[2]), StorePoint.of(Long.parseLong(arguments[3]))));
+                  VarveRevert.of(
+                      VarveScan.prefix(arguments[2]), StorePoint.of(Long.parseLong(arguments[3]))));
     }
   }
 

@@ -6,15 +6,15 @@ import static org.awaitility.Awaitility.await;
 import io.varve.ServerProcess;
 import io.varve.cli.CommandLineRunner.Ended;
 import io.varve.client.ConditionalTransaction;
-import io.varve.client.HeldLock;
-import io.varve.client.QueueConsumer;
-import io.varve.client.QueueJob;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
-import io.varve.client.VarveLock;
 import io.varve.client.VarveOperation;
-import io.varve.client.VarveQueue;
+import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
+import io.varve.client.lock.HeldLock;
+import io.varve.client.lock.VarveLock;
+import io.varve.client.queue.QueueConsumer;
+import io.varve.client.queue.QueueJob;
+import io.varve.client.queue.VarveQueue;
 import io.varve.web.Api;
 import java.net.URI;
 import java.nio.file.Path;
@@ -90,7 +90,7 @@ final class UndoCommandsIT {
 
     assertThat(ended.code()).isEqualTo(2);
     assertThat(ended.err()).contains("--prefix shop/fruit");
-    assertThat(client.count(Scan.prefix("shop/fruit"))).isEqualTo(2);
+    assertThat(client.count(VarveScan.prefix("shop/fruit"))).isEqualTo(2);
   }
 
   @Test
@@ -120,9 +120,9 @@ final class UndoCommandsIT {
     Ended refused = terminal.runWith("n\n", command.split(" ", -1));
 
     assertThat(refused.err()).contains(shown, "2 keys", "Nothing was changed");
-    assertThat(client.count(Scan.prefix("asked/"))).isEqualTo(2);
+    assertThat(client.count(VarveScan.prefix("asked/"))).isEqualTo(2);
     assertThat(terminal.runWith("y\n", command.split(" ", -1)).code()).isZero();
-    assertThat(client.count(Scan.prefix("asked/"))).isZero();
+    assertThat(client.count(VarveScan.prefix("asked/"))).isZero();
   }
 
   @Test
@@ -133,7 +133,7 @@ final class UndoCommandsIT {
         ConditionalTransaction.of(
             VarveOperation.put("load/a/one/changed", "bad"),
             VarveOperation.put("load/a/one/added", "bad"),
-            new VarveOperation.DeleteRange(Scan.prefix("load/a/one/gone/")));
+            new VarveOperation.DeleteRange(VarveScan.prefix("load/a/one/gone/")));
     String commit = "" + client.withMessage("Release 42").run(operations).revision();
     client.put("load/a/one/later", "stays");
 
@@ -146,7 +146,7 @@ final class UndoCommandsIT {
             + load/a/one/changed\tbad
             - load/a/one/gone/1\tgood
             """);
-    assertThat(client.changes(Long.parseLong(commit), Scan.all().pageSize(1))).hasSize(3);
+    assertThat(client.changes(Long.parseLong(commit), VarveScan.all().pageSize(1))).hasSize(3);
     assertThat(shell(READER).run("revert", "--commit", commit).code()).isEqualTo(4);
     assertThat(shell(LIMITED).run("revert", "--commit", commit).out())
         .contains("added: 1\nchanged: 1\nremoved: 1\n");
@@ -252,7 +252,7 @@ final class UndoCommandsIT {
     var rest = team.run("revert", prefix, "--revision=v41", "--skip-missing");
     assertThat(rest.code()).isEqualTo(3);
     assertThat(rest.out()).contains("changed: 1", "skipped: load/a/tagged/password");
-    assertThat(client.scan(Scan.prefix("load/a/tagged/")))
+    assertThat(client.scan(VarveScan.prefix("load/a/tagged/")))
         .map(entry -> entry.value().text())
         .containsExactly("rotated", "41");
 
@@ -262,7 +262,7 @@ final class UndoCommandsIT {
                 .get("/v1/admin/audit", "Authorization", "Bearer " + ALL)
                 .body())
         .contains("movedFrom", "\"name\":\"v41\",\"prefix\":\"load/a/tagged/\"");
-    client.deleteRange(Scan.prefix("load/a/tagged/"));
+    client.deleteRange(VarveScan.prefix("load/a/tagged/"));
   }
 
   @Test

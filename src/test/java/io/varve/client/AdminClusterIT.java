@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
+import io.varve.client.admin.ClusterInfo;
+import io.varve.client.admin.ComparisonReport;
+import io.varve.client.admin.PruneOptions;
+import io.varve.client.admin.RetentionInfo;
+import io.varve.client.admin.VarveAdmin;
 import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import java.io.IOException;

@@ -6,6 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
+import io.varve.client.admin.BackupInfo;
+import io.varve.client.admin.CheckpointInfo;
+import io.varve.client.admin.HoldInfo;
+import io.varve.client.admin.HotKey;
+import io.varve.client.admin.MirrorInfo;
+import io.varve.client.admin.NodeStatus;
+import io.varve.client.admin.PruneOptions;
+import io.varve.client.admin.PruneReport;
+import io.varve.client.admin.RestoreReport;
+import io.varve.client.admin.TransferListener;
+import io.varve.client.admin.VarveAdmin;
+import io.varve.client.history.StorePoint;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -199,7 +211,7 @@ final class AdminIT {
 
   @Test
   void hotKeys_nameTheKeyOfAConflict() {
-    try (ClientTransaction transaction = client.begin()) {
+    try (VarveTransaction transaction = client.begin()) {
       assertThat(transaction.get("hot")).isEmpty();
       transaction.put("hot", "second");
       client.put("hot", "first");

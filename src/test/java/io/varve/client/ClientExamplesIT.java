@@ -3,6 +3,24 @@ package io.varve.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.client.admin.CheckpointInfo;
+import io.varve.client.admin.HoldInfo;
+import io.varve.client.admin.VarveAdmin;
+import io.varve.client.bulk.BulkResult;
+import io.varve.client.history.KeyDifference;
+import io.varve.client.history.RevertResult;
+import io.varve.client.history.StorePoint;
+import io.varve.client.history.VarveRevert;
+import io.varve.client.history.VarveTimeline;
+import io.varve.client.lock.HeldLock;
+import io.varve.client.lock.LeaderElection;
+import io.varve.client.lock.VarveLock;
+import io.varve.client.queue.QueueConsumer;
+import io.varve.client.queue.QueueJob;
+import io.varve.client.queue.VarveQueue;
+import io.varve.client.watch.RangeCache;
+import io.varve.client.watch.WatchEvent;
+import io.varve.client.watch.WatchStream;
 import io.varve.web.VarveServer;
 import java.io.IOException;
 import java.net.URI;
@@ -58,9 +76,9 @@ final class ClientExamplesIT {
     Optional<VarveEntry> user = varve.get("users/42");
     String name = user.map(VarveEntry::text).orElse("unknown");
 
-    Conditional<PutResult> renamed = varve.replace(user.orElseThrow(), "Ada Lovelace");
+    ConditionalResult<PutResult> renamed = varve.replace(user.orElseThrow(), "Ada Lovelace");
     String told =
-        renamed instanceof Conditional.Applied<PutResult> applied
+        renamed instanceof ConditionalResult.Applied<PutResult> applied
             ? "at revision " + applied.result().revision()
             : "another client was faster";
     assertThat(name).isEqualTo("Ada");
@@ -70,7 +88,7 @@ final class ClientExamplesIT {
   @Test
   void ranges() {
     varve.put("client-users/1", "Grace");
-    try (var users = varve.scanAll(Scan.prefix("client-users/"))) {
+    try (var users = varve.scanAll(VarveScan.prefix("client-users/"))) {
       List<String> names = users.map(VarveEntry::text).toList();
       assertThat(names).containsExactly("Grace");
     }
@@ -117,9 +135,10 @@ final class ClientExamplesIT {
   @Test
   void conditionalTransaction() {
     varve.put("stock/fig", "10");
-    ConditionalTransactionResult sale =
+    ConditionalTransaction.Result sale =
         varve.run(
-            ConditionalTransaction.when(VarveCondition.number("stock/fig", VarveComparison.GE, 3))
+            ConditionalTransaction.when(
+                    VarveCondition.number("stock/fig", VarveCondition.Comparison.GE, 3))
                 .then(VarveOperation.add("stock/fig", -3), VarveOperation.put("sold/7", "3 figs"))
                 .otherwise(VarveOperation.get("stock/fig")));
     long stock = sale.succeeded() ? sale.results().sum(0) : 0;
@@ -215,16 +234,16 @@ final class ClientExamplesIT {
 
   @Test
   void compareAndUndo() {
-    Scan settings = Scan.prefix("settings/");
+    VarveScan settings = VarveScan.prefix("settings/");
     StorePoint good = StorePoint.of(varve.put("settings/timeout", "30s").revision());
     varve.put("settings/timeout", "1ms");
 
     List<KeyDifference> differences = varve.diff(settings, good, null).toList();
-    Timeline commits = varve.timeline(settings, null, null, 24);
+    VarveTimeline commits = varve.timeline(settings, null, null, 24);
 
-    Revert undo = Revert.of(settings, good);
+    VarveRevert undo = VarveRevert.of(settings, good);
     RevertResult plan = varve.revert(undo.asDryRun());
-    Conditional<RevertResult> undone = varve.revertIfUnchanged(undo, plan.revision());
+    ConditionalResult<RevertResult> undone = varve.revertIfUnchanged(undo, plan.revision());
 
     assertThat(differences)
         .singleElement()
@@ -233,13 +252,14 @@ final class ClientExamplesIT {
     assertThat(commits.commits()).isEqualTo(2);
     assertThat(commits.buckets())
         .hasSize(24)
-        .extracting(Timeline.Bucket::lastRevision)
+        .extracting(VarveTimeline.Bucket::lastRevision)
         .contains(plan.revision());
-    assertThat(undone).isInstanceOf(Conditional.Applied.class);
+    assertThat(undone).isInstanceOf(ConditionalResult.Applied.class);
     assertThat(varve.get("settings/timeout").map(VarveEntry::text)).contains("30s");
     assertThat(varve.revertIfUnchanged(undo, plan.revision()))
-        .isInstanceOf(Conditional.Refused.class);
-    assertThatThrownBy(() -> Revert.of(Scan.prefix(""), good)).hasMessageContaining("Revert.whole");
+        .isInstanceOf(ConditionalResult.Refused.class);
+    assertThatThrownBy(() -> VarveRevert.of(VarveScan.prefix(""), good))
+        .hasMessageContaining("Revert.whole");
   }
 
   @Test
@@ -247,8 +267,8 @@ final class ClientExamplesIT {
     varve.put("client-jobs/1", "paint");
     varve.put("client-jobs/2", "dry");
     varve.put("client-jobs/3", "ship");
-    List<VarveEntry> mine = varve.pop(Scan.prefix("client-jobs/").pageSize(2));
-    long waiting = varve.count(Scan.prefix("client-jobs/"));
+    List<VarveEntry> mine = varve.pop(VarveScan.prefix("client-jobs/").pageSize(2));
+    long waiting = varve.count(VarveScan.prefix("client-jobs/"));
     assertThat(mine).extracting(VarveEntry::text).containsExactly("paint", "dry");
     assertThat(waiting).isEqualTo(1);
   }
@@ -267,7 +287,7 @@ final class ClientExamplesIT {
     long paid = varve.put("orders/1", "paid").revision();
     long last = varve.put("orders/2", "paid").revision();
     String position = "";
-    try (WatchStream events = varve.watch(Scan.prefix("orders/")).after(paid).open()) {
+    try (WatchStream events = varve.watch(VarveScan.prefix("orders/")).after(paid).open()) {
       while (events.hasNext()) {
         if (events.next() instanceof WatchEvent.Commit commit) {
           commit.changes().forEach(this::handle);
@@ -287,7 +307,7 @@ final class ClientExamplesIT {
   @Test
   void mirror() {
     varve.put("config/limit", "10");
-    try (RangeCache config = varve.cache(Scan.prefix("config/"))) {
+    try (RangeCache config = varve.cache(VarveScan.prefix("config/"))) {
       config.awaitCurrent(Duration.ofSeconds(10));
       Optional<VarveEntry> limit = config.get("config/limit");
       assertThat(limit.map(VarveEntry::text)).contains("10");
@@ -303,7 +323,7 @@ final class ClientExamplesIT {
     varve.put("client-admins/1", "Ada");
     VarveAdmin admin = varve.admin();
     HoldInfo hold = admin.createHold(Duration.ofHours(6));
-    long users = varve.at(hold.revision()).count(Scan.prefix("client-admins/"));
+    long users = varve.at(hold.revision()).count(VarveScan.prefix("client-admins/"));
     admin.releaseHold(hold.id());
 
     CheckpointInfo checkpoint = admin.createCheckpoint();
@@ -355,7 +375,7 @@ final class ClientExamplesIT {
             + Files.readString(Path.of("src/test/java/io/varve/client/AdminIT.java"))
             + Files.readString(tests.resolve("TokenTest.java"))
             + Files.readString(tests.resolve("TlsTest.java"))
-            + Files.readString(tests.resolve("NodeSelectorTest.java"))
+            + Files.readString(tests.resolve("internal/http/NodeSelectorTest.java"))
             + Files.readString(containerTests.resolve("TestClientIT.java"));
     List<String> shown = new ArrayList<>();
     // EmbeddedProjectIT runs the example of that section.

@@ -3,6 +3,9 @@ package io.varve.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.client.history.ChangedEntry;
+import io.varve.client.history.KeyHistory;
+import io.varve.client.history.KeyVersion;
 import io.varve.web.VarveServer;
 import java.net.URI;
 import java.time.Instant;
@@ -67,7 +70,7 @@ final class ClientIT {
     VarveValue value = VarveValue.of(new byte[] {0, (byte) 0xFE, 'a'});
     client.put(key, value);
     assertThat(client.get(key).orElseThrow().value()).isEqualTo(value);
-    assertThat(client.scan(Scan.prefix(key)).map(VarveEntry::value)).containsExactly(value);
+    assertThat(client.scan(VarveScan.prefix(key)).map(VarveEntry::value)).containsExactly(value);
     assertThat(client.history(key, null).versions().getFirst().value()).contains(value);
     assertThat(client.put(key, VarveValue.of(new byte[0])).created()).isFalse();
     assertThat(client.get(key).orElseThrow().value().length()).isZero();
@@ -75,18 +78,19 @@ final class ClientIT {
 
   @Test
   void conditions_holdOrDoNot() {
-    Conditional<PutResult> first = client.putIfAbsent("cond", "1");
+    ConditionalResult<PutResult> first = client.putIfAbsent("cond", "1");
     assertThat(first.applied()).isTrue();
     VarveEntry entry = client.get("cond").orElseThrow();
     assertThat(client.putIfAbsent("cond", "2"))
-        .isEqualTo(new Conditional.Refused<PutResult>(entry.etag()));
+        .isEqualTo(new ConditionalResult.Refused<PutResult>(entry.etag()));
     PutResult second = client.replace(entry, "2").toOptional().orElseThrow();
     assertThat(client.replace(entry, "3"))
-        .isEqualTo(new Conditional.Refused<PutResult>(second.etag()));
+        .isEqualTo(new ConditionalResult.Refused<PutResult>(second.etag()));
     assertThat(client.deleteIf(entry).applied()).isFalse();
-    VarveEntry scanned = client.scan(Scan.prefix("cond")).findFirst().orElseThrow();
+    VarveEntry scanned = client.scan(VarveScan.prefix("cond")).findFirst().orElseThrow();
     assertThat(client.deleteIf(scanned).applied()).isTrue();
-    assertThat(client.deleteIf(scanned)).isEqualTo(new Conditional.Refused<DeleteResult>(null));
+    assertThat(client.deleteIf(scanned))
+        .isEqualTo(new ConditionalResult.Refused<DeleteResult>(null));
   }
 
   @Test
@@ -96,7 +100,7 @@ final class ClientIT {
     client.put("past/b", "2");
     EntryReader past = client.at(before);
     assertThat(past.get("past/a").map(VarveEntry::text)).contains("1");
-    assertThat(past.keys(Scan.prefix("past/"))).containsExactly(VarveKey.of("past/a"));
+    assertThat(past.keys(VarveScan.prefix("past/"))).containsExactly(VarveKey.of("past/a"));
     assertThat(client.at(Instant.EPOCH).get("past/a")).isEmpty();
     assertThatThrownBy(() -> client.at(1_000_000_000_000L).get("past/a"))
         .isInstanceOf(VarveException.class)
@@ -108,11 +112,11 @@ final class ClientIT {
     List<VarveKey> keys =
         IntStream.range(100, 150).mapToObj(i -> VarveKey.of("page/" + i)).toList();
     keys.forEach(key -> client.put(key, VarveValue.text(key.text())));
-    Scan scan = Scan.prefix("page/").pageSize(7);
+    VarveScan scan = VarveScan.prefix("page/").pageSize(7);
     assertThat(client.keys(scan)).containsExactlyElementsOf(keys);
     assertThat(client.scan(scan.reversed()).map(VarveEntry::text))
         .containsExactlyElementsOf(keys.reversed().stream().map(VarveKey::text).toList());
-    assertThat(client.keys(Scan.range("page/110", "page/113").pageSize(2)))
+    assertThat(client.keys(VarveScan.range("page/110", "page/113").pageSize(2)))
         .containsExactlyElementsOf(keys.subList(10, 13));
   }
 
@@ -122,8 +126,8 @@ final class ClientIT {
     long second = client.delete("history").revision();
     KeyHistory history = client.history("history");
     assertThat(history.key()).isEqualTo(VarveKey.of("history"));
-    assertThat(history.versions()).map(VarveVersion::revision).containsExactly(second, first);
-    assertThat(history.versions()).map(VarveVersion::deleted).containsExactly(true, false);
+    assertThat(history.versions()).map(KeyVersion::revision).containsExactly(second, first);
+    assertThat(history.versions()).map(KeyVersion::deleted).containsExactly(true, false);
     assertThat(client.history(VarveKey.of("history"), 1).more()).isTrue();
   }
 
@@ -134,19 +138,19 @@ final class ClientIT {
         ConditionalTransaction.when(
                 VarveCondition.unchanged(entry),
                 VarveCondition.absent("shot/new"),
-                VarveCondition.value("shot/old", VarveComparison.LT, "1"),
-                VarveCondition.revision("shot/old", VarveComparison.GE, entry.revision()),
+                VarveCondition.value("shot/old", VarveCondition.Comparison.LT, "1"),
+                VarveCondition.revision("shot/old", VarveCondition.Comparison.GE, entry.revision()),
                 VarveCondition.exists("shot/old"))
             .then(
                 VarveOperation.put("shot/new", "1"),
                 VarveOperation.get("shot/new"),
                 VarveOperation.get("shot/none"),
                 VarveOperation.add("shot/n", 5),
-                VarveOperation.scan(Scan.prefix("shot/").pageSize(2)),
+                VarveOperation.scan(VarveScan.prefix("shot/").pageSize(2)),
                 VarveOperation.delete("shot/old"))
             .otherwise(VarveOperation.get("shot/new"))
             .labelled("billing");
-    ConditionalTransactionResult done = client.run(transaction);
+    ConditionalTransaction.Result done = client.run(transaction);
     assertThat(done.succeeded()).isTrue();
     OperationResults results = done.results();
     assertThat(results.entry(1))
@@ -157,7 +161,7 @@ final class ClientIT {
     assertThat(results.sum(3)).isEqualTo(5);
     assertThat(results.entries(4)).hasSize(2);
     assertThat(results.deleted(5)).isTrue();
-    ConditionalTransactionResult again = client.run(transaction);
+    ConditionalTransaction.Result again = client.run(transaction);
     assertThat(again.succeeded()).isFalse();
     assertThat(again.results().entry(0).map(VarveEntry::text)).contains("1");
   }
@@ -180,7 +184,7 @@ final class ClientIT {
             client
                 .run(
                     ConditionalTransaction.when(
-                        VarveCondition.number("balance", VarveComparison.GE, 100)))
+                        VarveCondition.number("balance", VarveCondition.Comparison.GE, 100)))
                 .succeeded())
         .isFalse();
     for (VarveOperation bounded : List.of(withdraw.withMin(0), withdraw.withMax(-92))) {
@@ -206,7 +210,7 @@ final class ClientIT {
     for (int i = 1; i <= 4; i++) {
       client.put("consumed/" + i, "v" + i);
     }
-    Scan jobs = Scan.prefix("consumed/");
+    VarveScan jobs = VarveScan.prefix("consumed/");
     long before = client.put("elsewhere", "v").revision();
     assertThat(client.count(jobs)).isEqualTo(4);
 
@@ -219,11 +223,11 @@ final class ClientIT {
     assertThat(client.at(before).count(jobs)).isEqualTo(4);
     assertThat(client.changedSince(jobs, before).map(ChangedEntry::deleted))
         .containsExactly(true, true, true);
-    ConditionalTransactionResult result =
+    ConditionalTransaction.Result result =
         client.run(
             ConditionalTransaction.when(
-                    VarveCondition.count(jobs, VarveComparison.EQ, 1),
-                    VarveCondition.unchangedSince(Scan.prefix("elsewhere"), before))
+                    VarveCondition.count(jobs, VarveCondition.Comparison.EQ, 1),
+                    VarveCondition.unchangedSince(VarveScan.prefix("elsewhere"), before))
                 .then(VarveOperation.count(jobs), VarveOperation.pop(jobs)));
     assertThat(result.succeeded()).isTrue();
     assertThat(result.results().count(0)).isEqualTo(1);
@@ -232,14 +236,14 @@ final class ClientIT {
 
   @Test
   void savepoint_takesWritesBack() {
-    try (ClientTransaction transaction = client.begin()) {
+    try (VarveTransaction transaction = client.begin()) {
       transaction.put("marked/1", "kept");
       int savepoint = transaction.savepoint();
       transaction.put("marked/2", "taken back");
-      assertThat(transaction.count(Scan.prefix("marked/"))).isEqualTo(2);
+      assertThat(transaction.count(VarveScan.prefix("marked/"))).isEqualTo(2);
       transaction.rollbackTo(savepoint);
       assertThat(transaction.commit()).isInstanceOf(CommitOutcome.Committed.class);
     }
-    assertThat(client.keys(Scan.prefix("marked/"))).containsExactly(VarveKey.of("marked/1"));
+    assertThat(client.keys(VarveScan.prefix("marked/"))).containsExactly(VarveKey.of("marked/1"));
   }
 }

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.varve.client.bulk.BulkChunk;
+import io.varve.client.bulk.BulkLoadException;
+import io.varve.client.bulk.BulkResult;
+import io.varve.client.internal.BulkLoader;
 import io.varve.web.VarveServer;
 import java.net.URI;
 import java.time.Duration;
@@ -53,15 +57,14 @@ final class ClientTransactionsIT {
   @Test
   void transaction_seesItsOwnWrites_andOthersSeeThemOnceItCommits() {
     client.put("own/a", "1");
-    try (ClientTransaction transaction =
-        client.begin(
-            ClientTransactionOptions.DEFAULT.timeout(Duration.ofSeconds(20)).labelled("own"))) {
+    try (VarveTransaction transaction =
+        client.begin(TransactionOptions.DEFAULT.timeout(Duration.ofSeconds(20)).labelled("own"))) {
       transaction.put("own/b", "2");
       transaction.put("own/c;d", "3");
       transaction.delete("own/a");
       assertThat(transaction.get("own/a")).isEmpty();
       assertThat(transaction.get("own/b").map(VarveEntry::text)).contains("2");
-      assertThat(transaction.keys(Scan.prefix("own/").pageSize(1)))
+      assertThat(transaction.keys(VarveScan.prefix("own/").pageSize(1)))
           .containsExactly(VarveKey.of("own/b"), VarveKey.of("own/c;d"));
       assertThat(client.get("own/b")).isEmpty();
       OperationResults results =
@@ -69,23 +72,23 @@ final class ClientTransactionsIT {
               VarveOperation.add("own/n", 5),
               VarveOperation.get("own/n"),
               VarveOperation.delete("own/none"),
-              VarveOperation.scan(Scan.prefix("own/").pageSize(2)));
+              VarveOperation.scan(VarveScan.prefix("own/").pageSize(2)));
       assertThat(results.sum(0)).isEqualTo(5);
       assertThat(results.entry(1).map(VarveEntry::text)).contains("5");
       assertThat(results.deleted(2)).isFalse();
       assertThat(results.entries(3)).hasSize(2);
-      assertThat(transaction.status().state()).isEqualTo(ClientTransactionState.ACTIVE);
+      assertThat(transaction.status().state()).isEqualTo(VarveTransaction.State.ACTIVE);
       CommitOutcome outcome = transaction.commit();
       assertThat(outcome).isInstanceOf(CommitOutcome.Committed.class);
-      assertThat(transaction.status().state()).isEqualTo(ClientTransactionState.COMMITTED);
+      assertThat(transaction.status().state()).isEqualTo(VarveTransaction.State.COMMITTED);
     }
-    assertThat(client.keys(Scan.prefix("own/")))
+    assertThat(client.keys(VarveScan.prefix("own/")))
         .containsExactly(VarveKey.of("own/b"), VarveKey.of("own/c;d"), VarveKey.of("own/n"));
   }
 
   @Test
   void closedTransaction_leavesNothing() {
-    try (ClientTransaction transaction = client.begin()) {
+    try (VarveTransaction transaction = client.begin()) {
       transaction.put("closed", "1");
     }
     assertThat(client.get("closed")).isEmpty();
@@ -95,7 +98,7 @@ final class ClientTransactionsIT {
   void readOnlyTransaction_readsThePast() {
     long before = client.put("old", "1").revision();
     client.put("old", "2");
-    try (ClientTransaction transaction = client.begin(ClientTransactionOptions.readingAt(before))) {
+    try (VarveTransaction transaction = client.begin(TransactionOptions.readingAt(before))) {
       assertThat(transaction.snapshotRevision()).isEqualTo(before);
       assertThat(number(transaction, "old")).isEqualTo(1);
     }
@@ -104,18 +107,18 @@ final class ClientTransactionsIT {
   @Test
   void conflict_isAnOutcome() {
     client.put("conflict", "1");
-    try (ClientTransaction transaction = client.begin()) {
+    try (VarveTransaction transaction = client.begin()) {
       transaction.put("conflict", transaction.get("conflict").orElseThrow().text() + "2");
       long winner = client.put("conflict", "3").revision();
       assertThat(transaction.commit())
           .isInstanceOfSatisfying(
               CommitOutcome.Conflicted.class,
               outcome -> {
-                VarveConflict conflict = outcome.conflicts().getFirst();
+                CommitOutcome.Conflict conflict = outcome.conflicts().getFirst();
                 assertThat(conflict.key()).isEqualTo(VarveKey.of("conflict"));
                 assertThat(conflict.conflictRevision()).isEqualTo(winner);
               });
-      assertThat(transaction.status().state()).isEqualTo(ClientTransactionState.CONFLICTED);
+      assertThat(transaction.status().state()).isEqualTo(VarveTransaction.State.CONFLICTED);
     }
     assertThat(client.get("conflict").map(VarveEntry::text)).contains("3");
   }
@@ -195,7 +198,7 @@ final class ClientTransactionsIT {
             VarveOperation.delete("client-batch/b"),
             VarveOperation.delete("client-batch/none"));
     assertThat(batch.operations()).isEqualTo(3);
-    assertThat(client.scan(Scan.prefix("client-batch/")))
+    assertThat(client.scan(VarveScan.prefix("client-batch/")))
         .extracting(VarveEntry::revision)
         .containsExactly(batch.revision());
   }
@@ -212,10 +215,10 @@ final class ClientTransactionsIT {
     assertThat(chunks).hasSize((int) result.chunks());
     assertThat(chunks.getLast().operationsSoFar()).isEqualTo(count);
     assertThat(chunks.getLast().revision()).isEqualTo(result.revision());
-    try (Stream<VarveEntry> entries = client.scanAll(Scan.prefix("bulk/"))) {
+    try (Stream<VarveEntry> entries = client.scanAll(VarveScan.prefix("bulk/"))) {
       assertThat(entries.count()).isEqualTo(count);
     }
-    try (Stream<VarveEntry> entries = client.scanAll(Scan.prefix("bulk/"))) {
+    try (Stream<VarveEntry> entries = client.scanAll(VarveScan.prefix("bulk/"))) {
       VarveEntry first = entries.findFirst().orElseThrow();
       assertThat(first.text()).isEqualTo("v0");
       assertThat(first.value()).isEqualTo(VarveValue.text("v0"));
@@ -229,7 +232,7 @@ final class ClientTransactionsIT {
     BulkResult result =
         client.bulkLoad(writes, _ -> {}, new BulkLoader.PartLimits(300, Long.MAX_VALUE));
     assertThat(result.operations()).isEqualTo(1_000);
-    assertThat(client.keys(Scan.prefix("parts/")).count()).isEqualTo(1_000);
+    assertThat(client.keys(VarveScan.prefix("parts/")).count()).isEqualTo(1_000);
   }
 
   @Test
@@ -242,13 +245,14 @@ final class ClientTransactionsIT {
             VarveOperation.put("bad/3", tooLarge));
     BulkLoadException failure =
         catchThrowableOfType(BulkLoadException.class, () -> client.bulkLoad(writes));
-    assertThat(client.keys(Scan.prefix("bad/")).count()).isEqualTo(failure.committedOperations());
+    assertThat(client.keys(VarveScan.prefix("bad/")).count())
+        .isEqualTo(failure.committedOperations());
     assertThat(failure.line()).hasValue(3);
   }
 
   @Test
   void snapshot_isTakenByTheFirstRead() {
-    try (ClientTransaction transaction = client.begin()) {
+    try (VarveTransaction transaction = client.begin()) {
       transaction.put("first/own", "mine");
       client.put("first/a", "before");
       assertThat(transaction.get("first/own").orElseThrow().text()).isEqualTo("mine");
@@ -262,7 +266,7 @@ final class ClientTransactionsIT {
 
   @Test
   void writeThatIsRefused_failsEveryLaterCall_untilARollbackToASavepoint() {
-    try (ClientTransaction transaction = client.begin()) {
+    try (VarveTransaction transaction = client.begin()) {
       transaction.put("late/good", "v");
       int savepoint = transaction.savepoint();
       transaction.put("k".repeat(5_000), "v");

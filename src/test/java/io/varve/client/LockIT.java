@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.client.lock.HeldLock;
+import io.varve.client.lock.LeaderElection;
+import io.varve.client.lock.LockStatus;
+import io.varve.client.lock.VarveLock;
 import io.varve.web.VarveServer;
 import java.net.URI;
 import java.time.Duration;
@@ -81,7 +85,7 @@ final class LockIT {
     assertThat(held.isHeld()).isFalse();
     assertThat(passes(held)).isFalse();
     assertThat(lock.holder()).isEmpty();
-    assertThat(varve.keys(Scan.prefix(lock.name()))).containsExactly(VarveKey.of(lock.name()));
+    assertThat(varve.keys(VarveScan.prefix(lock.name()))).containsExactly(VarveKey.of(lock.name()));
   }
 
   @Test
@@ -177,7 +181,7 @@ final class LockIT {
   void expiredHolder_isFencedOnceAnotherHasTheLock() throws InterruptedException {
     VarveLock lock = lock("expired");
     HeldLock old = lock.acquire();
-    try (ClientTransaction late = varve.begin()) {
+    try (VarveTransaction late = varve.begin()) {
       old.fence(late);
       late.put("lock-it/expired-work", "late");
       assertThat(old.expireAfter(Duration.ofMillis(200))).isTrue();
@@ -187,7 +191,7 @@ final class LockIT {
       assertThat(late.commit()).isInstanceOf(CommitOutcome.Conflicted.class);
       assertThat(passes(old)).isFalse();
       assertThatThrownBy(() -> varve.transact(tx -> fenced(old, tx)))
-          .hasMessageContaining(Problem.LOCK_LOST);
+          .hasMessageContaining(VarveProblem.LOCK_LOST);
       assertThat(old.release()).isFalse();
       assertThat(passes(next)).isTrue();
       assertThat(contenders(lock)).isEqualTo(1);
@@ -203,7 +207,7 @@ final class LockIT {
   void renewal_extendsTheLease_andIsNoConflict() throws InterruptedException {
     VarveLock lock = lock("renewed").lease(Duration.ofSeconds(9));
     try (HeldLock held = lock.acquire();
-        ClientTransaction work = varve.begin(ClientTransactionOptions.DEFAULT.timeout(PATIENCE))) {
+        VarveTransaction work = varve.begin(TransactionOptions.DEFAULT.timeout(PATIENCE))) {
       held.fence(work);
       work.put("lock-it/renewed-work", "done");
       Instant first = Objects.requireNonNull(lock.status().expiresAt());
@@ -220,8 +224,9 @@ final class LockIT {
   @Test
   void fence_alsoGuardsSnapshotIsolation() throws InterruptedException {
     try (HeldLock held = lock("snapshot").acquire();
-        ClientTransaction work =
-            varve.begin(ClientTransactionOptions.DEFAULT.isolation(VarveIsolation.SNAPSHOT))) {
+        VarveTransaction work =
+            varve.begin(
+                TransactionOptions.DEFAULT.isolation(TransactionOptions.Isolation.SNAPSHOT))) {
       held.fence(work);
       work.put("lock-it/snapshot", "late");
       breakLock(lock("snapshot"));
@@ -243,7 +248,7 @@ final class LockIT {
             .revision();
     assertThatThrownBy(lock::tryAcquire).hasMessageContaining("0.4.0");
 
-    varve.deleteRange(Scan.prefix(lock.name() + "/"));
+    varve.deleteRange(VarveScan.prefix(lock.name() + "/"));
     assertThat(lock.tryAcquire().orElseThrow().token()).isGreaterThan(oldToken);
   }
 

@@ -8,6 +8,15 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.varve.client.history.VarveRevert;
+import io.varve.client.internal.ClientRuntime;
+import io.varve.client.lock.HeldLock;
+import io.varve.client.queue.JobInfo;
+import io.varve.client.queue.QueueConsumer;
+import io.varve.client.queue.QueueJob;
+import io.varve.client.queue.QueueStatus;
+import io.varve.client.queue.RedeliveryPolicy;
+import io.varve.client.queue.VarveQueue;
 import io.varve.metrics.QueueMeters;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -42,6 +51,8 @@ import tools.jackson.databind.JsonNode;
 @VarveServer
 @Timeout(180)
 final class QueueIT {
+  private static final int QUICK_JOBS_BEFORE_PREFETCH = 32;
+  private static final int JOBS_PER_CLAIM = 10;
   private static final Duration LONG_LEASE = Duration.ofHours(1);
 
   private final URI uri;
@@ -130,15 +141,7 @@ final class QueueIT {
     QueueStatus status = queue.status();
     assertThat(status).isEqualTo(new QueueStatus(1, 1, 2, 0, status.oldest()));
     assertThat(status.oldest()).isNotNull();
-    assertThat(varve.log(Scan.prefix("queue-it/failed"))).isEmpty();
-  }
-
-  @Test
-  void defaultPolicy_doublesItsDelays() {
-    assertThat(
-            IntStream.of(1, 2, 9, 10, 1_000)
-                .mapToLong(failures -> RedeliveryPolicy.DEFAULT.delay(failures, 0).toSeconds()))
-        .containsExactly(1L, 2L, 256L, 300L, 300L);
+    assertThat(varve.log(VarveScan.prefix("queue-it/failed"))).isEmpty();
   }
 
   @Test
@@ -148,7 +151,9 @@ final class QueueIT {
     String id = queue.add(value);
     var conflict =
         new VarveException(
-            Problem.of(409, Problem.TRANSACTION_CONFLICT, "", false), FailureKind.REFUSED, null);
+            VarveProblem.of(409, VarveProblem.TRANSACTION_CONFLICT, "", false),
+            FailureKind.REFUSED,
+            null);
     try (QueueConsumer consumer =
         queue.consumer(LONG_LEASE, new RedeliveryPolicy(2, Duration.ZERO, Duration.ZERO))) {
       for (int i = 0; i < 25; i++) {
@@ -203,17 +208,18 @@ final class QueueIT {
       assertThat(consumer.take().acknowledge(VarveOperation.put("undo/paid", "900"))).isTrue();
     }
     String waiting = queue.add(VarveValue.text("later"), LONG_LEASE);
-    Revert ofCommit = Revert.commit(varve.get("undo/paid").orElseThrow().revision());
+    VarveRevert ofCommit = VarveRevert.commit(varve.get("undo/paid").orElseThrow().revision());
     varve.admin().flush();
 
     assertThat(varve.revert(ofCommit).jobsLeftAlone()).isTrue();
-    assertThat(varve.revert(Revert.commit(before)).jobsLeftAlone()).isFalse();
-    varve.deleteRange(Scan.prefix("undo/"));
+    assertThat(varve.revert(VarveRevert.commit(before)).jobsLeftAlone()).isFalse();
+    varve.deleteRange(VarveScan.prefix("undo/"));
 
     assertThat(queue.jobs(10))
         .extracting(JobInfo::id, JobInfo::state)
         .containsExactly(tuple(waiting, JobInfo.State.DELAYED));
-    assertThat(varve.queuesLeftOutOf(Scan.range("undo/a", "undo/z"))).containsExactly("undo/mail");
+    assertThat(varve.queuesLeftOutOf(VarveScan.range("undo/a", "undo/z")))
+        .containsExactly("undo/mail");
   }
 
   @Test
@@ -224,7 +230,7 @@ final class QueueIT {
         QueueJob one = consumer.take();
         QueueJob two = consumer.take();
         QueueJob dead = consumer.take();
-        ClientTransaction early = varve.begin()) {
+        VarveTransaction early = varve.begin()) {
       dead.reject("malformed");
       early.put("queue-it/canceled-result", "x");
       two.acknowledge(early);
@@ -235,7 +241,7 @@ final class QueueIT {
       assertThat(one.acknowledge(VarveOperation.put("queue-it/canceled-result", "x"))).isFalse();
       assertThat(early.commit()).isInstanceOf(CommitOutcome.Conflicted.class);
       assertThatThrownBy(() -> two.acknowledge(varve.begin()))
-          .hasMessageContaining(Problem.JOB_LOST);
+          .hasMessageContaining(VarveProblem.JOB_LOST);
     }
     assertThat(varve.queues("queue-it/canceled")).isEmpty();
     assertThat(varve.get("queue-it/canceled-result")).isEmpty();
@@ -245,18 +251,18 @@ final class QueueIT {
   void transaction_acknowledgesOnlyTheLatestDelivery() throws InterruptedException {
     VarveQueue queue = varve.queue("queue-it/transaction");
     fill(queue, 1);
-    var longest =
-        ClientTransactionOptions.DEFAULT.timeout(ClientTransactionOptions.LONGEST_TIMEOUT);
+    var longest = TransactionOptions.DEFAULT.timeout(TransactionOptions.LONGEST_TIMEOUT);
     try (QueueConsumer consumer = queue.consumer(LONG_LEASE);
         QueueJob stale = consumer.take();
-        ClientTransaction late = varve.begin();
-        ClientTransaction later = varve.begin();
-        ClientTransaction work = varve.begin(longest)) {
+        VarveTransaction late = varve.begin();
+        VarveTransaction later = varve.begin();
+        VarveTransaction work = varve.begin(longest)) {
       stale.acknowledge(late);
       stale.release();
       try (QueueJob job = consumer.take()) {
         assertThat(late.commit()).isInstanceOf(CommitOutcome.Conflicted.class);
-        assertThatThrownBy(() -> stale.acknowledge(later)).hasMessageContaining(Problem.JOB_LOST);
+        assertThatThrownBy(() -> stale.acknowledge(later))
+            .hasMessageContaining(VarveProblem.JOB_LOST);
         assertThat(work.expiresAt()).isAfter(Instant.now().plusSeconds(60));
 
         job.acknowledge(work);
@@ -325,7 +331,7 @@ final class QueueIT {
     try (VarveClient quick = VarveClient.builder(uri).build(frozen);
         QueueConsumer consumer = quick.queue(queue.name()).consumer(LONG_LEASE);
         QueueConsumer other = queue.consumer(LONG_LEASE)) {
-      for (int i = 1; i < Prefetch.MIN_STREAK; i++) {
+      for (int i = 1; i < QUICK_JOBS_BEFORE_PREFETCH; i++) {
         assertThat(consumer.take().acknowledge()).isTrue();
       }
       long before = varve.put("queue-it/mark", "").revision();
@@ -335,10 +341,10 @@ final class QueueIT {
       await().until(() -> queue.status().running() == 1);
       assertThat(varve.put("queue-it/mark", "").revision() - before)
           .as("a claim, its releases and the mark")
-          .isGreaterThan(Prefetch.JOBS_PER_CLAIM);
+          .isGreaterThan(JOBS_PER_CLAIM);
       assertThat(other.take())
           .returns(1L, QueueJob::deliveries)
-          .returns("" + Prefetch.MIN_STREAK, job -> job.value().text());
+          .returns("" + QUICK_JOBS_BEFORE_PREFETCH, job -> job.value().text());
       assertThat(slow.acknowledge()).isTrue();
     }
   }
@@ -422,7 +428,7 @@ final class QueueIT {
                         }))
             .isInstanceOfSatisfying(
                 VarveException.class,
-                e -> assertThat(e.code()).isIn(Problem.JOB_LOST, Problem.LOCK_LOST));
+                e -> assertThat(e.code()).isIn(VarveProblem.JOB_LOST, VarveProblem.LOCK_LOST));
       }
     }
     assertThat(varve.get("ignored/result")).isEmpty();

@@ -112,7 +112,7 @@ final class TypedValuesIT {
   void otherValue_isAMismatch_thatQuotesNothing(String stored) {
     varve.put("typed/other", stored);
     assertThatThrownBy(() -> varve.update("typed/other", Stock.class, Stock::plusOne))
-        .hasMessageContainingAll(Problem.JSON_MISMATCH, "typed/other", "Stock")
+        .hasMessageContainingAll(VarveProblem.JSON_MISMATCH, "typed/other", "Stock")
         .hasMessageNotContaining("secret")
         .hasNoCause();
     assertThat(varve.get("typed/other").orElseThrow().text()).isEqualTo(stored);
@@ -159,5 +159,42 @@ final class TypedValuesIT {
           return count + 1;
         });
     return attempts.get();
+  }
+
+  private record Line(int count) {}
+
+  private record Order(int visits, Line first, List<Line> lines) {}
+
+  private static final String ORDER =
+      "{'visits':1,'mail':1.50,'first':{'count':1,'x':2},'lines':[{'count':1,'y':3},{'count':2}]}"
+          .replace('\'', '"');
+
+  @Test
+  void update_keepsTheFieldsThatTheClassLacks() {
+    varve.put("typed/order", VarveValue.json(ORDER));
+
+    varve.update(
+        "typed/order",
+        Order.class,
+        old -> new Order(2, new Line(5), List.of(new Line(9), old.lines().getFirst())));
+
+    assertThat(varve.get("typed/order").orElseThrow().text().replace('"', '\''))
+        .isEqualTo(
+            "{'visits':2,'mail':1.50,'first':{'count':5,'x':2},'lines':[{'count':9},{'count':1,'y':3}]}");
+  }
+
+  @Test
+  void update_ofAListElementWithUnknownFields_isRefused() {
+    varve.put("typed/lines", VarveValue.json(ORDER));
+
+    assertThatThrownBy(
+            () ->
+                varve.update(
+                    "typed/lines",
+                    Order.class,
+                    old -> new Order(1, old.first(), List.of(new Line(7)))))
+        .hasMessageContaining("JSON_MISMATCH")
+        .hasMessageContaining("cannot keep them");
+    assertThat(varve.get("typed/lines").orElseThrow().text()).isEqualTo(ORDER);
   }
 }

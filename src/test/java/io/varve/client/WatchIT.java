@@ -2,6 +2,9 @@ package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.client.watch.RangeCache;
+import io.varve.client.watch.WatchEvent;
+import io.varve.client.watch.WatchStream;
 import io.varve.web.VarveServer;
 import java.io.IOException;
 import java.net.URI;
@@ -50,9 +53,9 @@ final class WatchIT {
   @Test
   void transaction_isDeliveredWhole() {
     long before = client.put("watch/a", "1").revision();
-    try (WatchStream events = client.watch(Scan.prefix("watch/")).previous(true).open()) {
+    try (WatchStream events = client.watch(VarveScan.prefix("watch/")).previous(true).open()) {
       client.put("elsewhere", "1");
-      ConditionalTransactionResult done =
+      ConditionalTransaction.Result done =
           client.run(
               ConditionalTransaction.of(
                       VarveOperation.put("watch/a", "2"),
@@ -77,7 +80,7 @@ final class WatchIT {
       assertThat(last.revision()).isEqualTo(deleted);
       assertThat(last.changes().getFirst().deleted()).isTrue();
       try (WatchStream resumed =
-          client.watch(Scan.key("watch/a")).after(commit.position()).open()) {
+          client.watch(VarveScan.key("watch/a")).after(commit.position()).open()) {
         assertThat(nextCommit(resumed).revision()).isEqualTo(deleted);
       }
     }
@@ -93,7 +96,7 @@ final class WatchIT {
             VarveOperation.put("large/3", large),
             VarveOperation.put("large/4", large),
             VarveOperation.put("large/5", large));
-    try (WatchStream events = client.watch(Scan.prefix("large/")).open()) {
+    try (WatchStream events = client.watch(VarveScan.prefix("large/")).open()) {
       client.batch(writes);
       assertThat(nextCommit(events).changes())
           .hasSize(5)
@@ -104,10 +107,10 @@ final class WatchIT {
   @Test
   void deletedRange_isDelivered() {
     client.batch(VarveOperation.put("ranges/a", "1"), VarveOperation.put("ranges/b", "1"));
-    try (WatchStream events = client.watch(Scan.prefix("ranges/")).open()) {
+    try (WatchStream events = client.watch(VarveScan.prefix("ranges/")).open()) {
       client.run(
           ConditionalTransaction.of(
-              VarveOperation.deleteRange(Scan.prefix("ranges/")),
+              VarveOperation.deleteRange(VarveScan.prefix("ranges/")),
               VarveOperation.put("ranges/b", "2")));
 
       WatchEvent.Commit commit = nextCommit(events);
@@ -122,9 +125,9 @@ final class WatchIT {
   void deletedRange_leavesTheMirror() {
     client.batch(VarveOperation.put("left/a", "1"), VarveOperation.put("left/b", "1"));
     client.put("left/c", "1");
-    try (RangeCache mirror = client.cache(Scan.prefix("left/"))) {
+    try (RangeCache mirror = client.cache(VarveScan.prefix("left/"))) {
       mirror.awaitCurrent(PATIENCE);
-      assertThat(client.deleteRange(Scan.range("left/b", "left0")))
+      assertThat(client.deleteRange(VarveScan.range("left/b", "left0")))
           .isEqualTo(new OperationResult.RangeDeleted(2, false));
       mirror.await(client.put("left/d", "1").revision(), PATIENCE);
       assertThat(mirror.snapshot().keySet())
@@ -135,20 +138,20 @@ final class WatchIT {
   @Test
   void renewal_changesTheExpiryInTheMirror() {
     client.put("renewed/a", "x".repeat(2_000));
-    try (RangeCache mirror = client.cache(Scan.prefix("renewed/"))) {
+    try (RangeCache mirror = client.cache(VarveScan.prefix("renewed/"))) {
       mirror.awaitCurrent(PATIENCE);
       var touch = VarveOperation.touch("renewed/a", Duration.ofHours(1));
       mirror.await(client.run(ConditionalTransaction.of(touch)).revision(), PATIENCE);
       VarveEntry entry = mirror.get("renewed/a").orElseThrow();
       assertThat(entry.value().expiresAt()).isPresent();
-      assertThat(client.scan(Scan.prefix("renewed/")).toList()).containsExactly(entry);
+      assertThat(client.scan(VarveScan.prefix("renewed/")).toList()).containsExactly(entry);
     }
   }
 
   @Test
   void write_canBeReadFromTheMirror() {
     client.put("mirror/a", "1");
-    try (RangeCache mirror = client.cache(Scan.prefix("mirror/"))) {
+    try (RangeCache mirror = client.cache(VarveScan.prefix("mirror/"))) {
       mirror.awaitCurrent(PATIENCE);
       assertThat(mirror.get("mirror/a").map(VarveEntry::text)).contains("1");
       mirror.await(client.put("mirror/a", "2").revision(), PATIENCE);
@@ -167,7 +170,7 @@ final class WatchIT {
     AtomicBoolean isDone = new AtomicBoolean();
     try (var network = new BreakingNetwork(port);
         var remote = VarveClient.connect(URI.create("http://127.0.0.1:" + network.port()));
-        RangeCache mirror = remote.cache(Scan.prefix("transfer/"));
+        RangeCache mirror = remote.cache(VarveScan.prefix("transfer/"));
         ExecutorService reader = Executors.newSingleThreadExecutor()) {
       mirror.awaitCurrent(PATIENCE);
       Future<Long> views = reader.submit(() -> checkSums(mirror, isDone));
@@ -178,7 +181,7 @@ final class WatchIT {
       }
       assertThat(views.get()).isPositive();
       assertThat(mirror.snapshot().values())
-          .containsExactlyElementsOf(client.scan(Scan.prefix("transfer/")).toList());
+          .containsExactlyElementsOf(client.scan(VarveScan.prefix("transfer/")).toList());
       assertThat(network.broken()).isGreaterThan(5);
     }
   }

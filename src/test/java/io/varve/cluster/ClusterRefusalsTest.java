@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.varve.cluster.TestCluster.Node;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.offline.CheckCommand;
 import io.varve.testing.LogLines;
 import java.io.ByteArrayOutputStream;

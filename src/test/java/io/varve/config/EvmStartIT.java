@@ -10,7 +10,7 @@ import io.varve.cluster.ClusterNode;
 import io.varve.evm.ChainException;
 import io.varve.evm.rpc.TestRpc;
 import io.varve.evm.rpc.TestSocket;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.security.TestCertificate;
 import io.varve.testing.FreePorts;
 import io.varve.web.Api;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
-import io.varve.client.HeldLock;
-import io.varve.client.QueueConsumer;
-import io.varve.client.QueueJob;
 import io.varve.client.VarveClient;
-import io.varve.client.VarveQueue;
 import io.varve.client.VarveValue;
+import io.varve.client.lock.HeldLock;
+import io.varve.client.queue.QueueConsumer;
+import io.varve.client.queue.QueueJob;
+import io.varve.client.queue.VarveQueue;
 import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;

@@ -8,15 +8,15 @@ import static org.awaitility.Awaitility.await;
 import io.varve.ServerProcess;
 import io.varve.aging.Account;
 import io.varve.aging.AgedStore;
-import io.varve.client.BackupInfo;
 import io.varve.client.ForbiddenException;
-import io.varve.client.LogEntry;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
-import io.varve.client.VarveVersion;
-import io.varve.client.WatchEvent;
-import io.varve.client.WatchStream;
+import io.varve.client.VarveScan;
+import io.varve.client.admin.BackupInfo;
+import io.varve.client.history.KeyVersion;
+import io.varve.client.history.LogEntry;
+import io.varve.client.watch.WatchEvent;
+import io.varve.client.watch.WatchStream;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -78,15 +78,15 @@ final class InstallationIT {
   @Test
   void store_isAged() {
     try (VarveClient varve = installation.client(Account.ADMIN)) {
-      VarveVersion release = varve.history("pay/config/release").versions().getFirst();
+      KeyVersion release = varve.history("pay/config/release").versions().getFirst();
       assertThat(release.time()).isBefore(Instant.now().minus(Duration.ofDays(AgedStore.DAYS)));
       assertThat(release.message()).isEqualTo("Release 41");
       assertThat(release.author()).isEqualTo("token:pay");
 
-      List<VarveVersion> daily = varve.history("web/config/release").versions();
+      List<KeyVersion> daily = varve.history("web/config/release").versions();
       assertThat(daily).as("the releases that pruning has left").hasSize(10);
       assertThat(daily.getFirst().message()).isEqualTo("Release 130");
-      assertThat(varve.count(Scan.prefix("web/sessions/"))).isZero();
+      assertThat(varve.count(VarveScan.prefix("web/sessions/"))).isZero();
       assertThat(varve.history(AgedStore.ERASED_KEY).versions()).hasSize(1);
       assertThat(varve.admin().erasures()).hasSize(1);
     }
@@ -95,7 +95,7 @@ final class InstallationIT {
   @Test
   void log_showsATeamItsOldCommits_andOnlyItsKeys() {
     try (VarveClient varve = installation.client(Account.PAY)) {
-      List<LogEntry> log = varve.log(Scan.all().pageSize(100)).toList();
+      List<LogEntry> log = varve.log(VarveScan.all().pageSize(100)).toList();
 
       assertThat(log).flatMap(LogEntry::put).allMatch(key -> key.text().startsWith("pay/"));
       assertThat(log)
@@ -107,7 +107,7 @@ final class InstallationIT {
           .singleElement()
           .returns("token:pay", LogEntry::author)
           .returns(null, LogEntry::keyCount);
-      assertThatThrownBy(() -> varve.log(Scan.prefix("web/")).toList())
+      assertThatThrownBy(() -> varve.log(VarveScan.prefix("web/")).toList())
           .isInstanceOf(ForbiddenException.class);
     }
   }
@@ -165,7 +165,7 @@ final class InstallationIT {
       var _ =
           varve.bulkLoad(
               IntStream.range(0, 300).mapToObj(i -> VarveOperation.put("data/bulk/" + i, value)));
-      assertThat(varve.count(Scan.prefix("data/bulk/"))).isEqualTo(300);
+      assertThat(varve.count(VarveScan.prefix("data/bulk/"))).isEqualTo(300);
     }
   }
 
@@ -316,7 +316,7 @@ final class InstallationIT {
   private static void countThrough(String key, Executable fault) throws Throwable {
     try (VarveClient varve = installation.client(Account.PAY);
         WatchStream watch =
-            varve.watch(Scan.prefix(key)).after(varve.put(key, "0").revision()).open()) {
+            varve.watch(VarveScan.prefix(key)).after(varve.put(key, "0").revision()).open()) {
       List<Long> revisions = new ArrayList<>();
       for (int count = 1; count <= 2 * ROUNDS; count++) {
         revisions.add(varve.put(key, Integer.toString(count)).revision());

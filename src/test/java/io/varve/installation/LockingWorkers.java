@@ -5,17 +5,17 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
 import io.varve.client.ConditionalTransaction;
-import io.varve.client.HeldLock;
 import io.varve.client.OperationResults;
-import io.varve.client.Problem;
-import io.varve.client.QueueConsumer;
-import io.varve.client.QueueJob;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.VarveOperation;
-import io.varve.client.VarveQueue;
+import io.varve.client.VarveProblem;
+import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
+import io.varve.client.lock.HeldLock;
+import io.varve.client.queue.QueueConsumer;
+import io.varve.client.queue.QueueJob;
+import io.varve.client.queue.VarveQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -90,7 +90,7 @@ final class LockingWorkers implements AutoCloseable {
                     VarveOperation.append(RESULTS, VarveValue.text(held.token() + " " + job.id())));
               });
     } catch (VarveException e) {
-      assertThat(e.code()).isIn(Problem.LOCK_LOST, Problem.JOB_LOST);
+      assertThat(e.code()).isIn(VarveProblem.LOCK_LOST, VarveProblem.JOB_LOST);
     }
   }
 
@@ -129,7 +129,7 @@ final class LockingWorkers implements AutoCloseable {
    */
   void assertHistory() {
     List<String[]> results =
-        observer.scan(Scan.prefix(RESULTS)).map(entry -> entry.text().split(" ", -1)).toList();
+        observer.scan(VarveScan.prefix(RESULTS)).map(entry -> entry.text().split(" ", -1)).toList();
     assertThat(results).map(result -> result[1]).containsExactlyInAnyOrderElementsOf(added);
     assertThat(results).map(result -> Long.valueOf(result[0])).isSorted().doesNotHaveDuplicates();
   }

@@ -9,11 +9,11 @@ import io.varve.backup.encryption.Keyset;
 import io.varve.cli.CommandLineRunner;
 import io.varve.cli.CommandLineRunner.Ended;
 import io.varve.cli.output.DurableRename;
-import io.varve.client.HeldLock;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
-import io.varve.client.WatchEvent;
-import io.varve.client.WatchStream;
+import io.varve.client.VarveScan;
+import io.varve.client.lock.HeldLock;
+import io.varve.client.watch.WatchEvent;
+import io.varve.client.watch.WatchStream;
 import io.varve.web.Api;
 import io.varve.web.TokenFixture;
 import java.io.ByteArrayOutputStream;
@@ -405,8 +405,8 @@ final class SharedAccessIT {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor();
         VarveClient client = VarveClient.builder(url).tokenFile(file).build();
         VarveClient root = VarveClient.builder(url).token("root").build();
-        WatchStream watch = client.watch(Scan.prefix("web/")).open()) {
-      await().until(() -> !client.caller().rights().write().isEmpty());
+        WatchStream watch = client.watch(VarveScan.prefix("web/")).open()) {
+      await().until(() -> !client.admin().caller().rights().write().isEmpty());
       HeldLock held = root.lock("web/lock").acquire();
       Future<HeldLock> waiter = threads.submit(() -> client.lock("web/lock").acquire());
       await()

@@ -29,7 +29,9 @@ final class CompiledTests {
     directories.add(Path.of("modules/fault-tests/target/classes"));
     directories.add(Path.of("modules/benchmarks/target/classes"));
     try (Stream<Path> modules = Files.list(Path.of("modules"))) {
-      modules.forEach(module -> directories.add(module.resolve("target/test-classes")));
+      modules
+          .filter(module -> Files.exists(module.resolve("pom.xml")))
+          .forEach(module -> directories.add(module.resolve("target/test-classes")));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

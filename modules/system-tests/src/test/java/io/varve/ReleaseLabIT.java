@@ -260,9 +260,9 @@ final class ReleaseLabIT {
         .filteredOn(name -> name.matches("io/varve/.*/[A-Z][^/]*\\.html"))
         .filteredOn(name -> !name.contains("io/varve/embedded/") && !name.contains("/class-use/"))
         .containsExactlyInAnyOrder(
-            "io/varve/model/Durability.html",
-            "io/varve/model/ErrorCode.html",
-            "io/varve/model/StoreException.html");
+            "io/varve/model/api/Durability.html",
+            "io/varve/model/api/ErrorCode.html",
+            "io/varve/model/api/StoreException.html");
   }
 
   private String imageFile() throws Exception {

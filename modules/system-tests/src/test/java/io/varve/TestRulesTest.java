@@ -44,8 +44,6 @@ final class TestRulesTest {
 
   @Test
   void packages_haveAtMost30Files() throws IOException {
-    // The client is flat on purpose: one package hides all that is not its API.
-    Path client = Path.of("modules/client/src/main/java/io/varve/client");
     try (Stream<Path> service = Files.walk(Path.of("src"));
         Stream<Path> modules = Files.walk(Path.of("modules"))) {
       Map<Path, Long> counts =
@@ -55,7 +53,7 @@ final class TestRulesTest {
       assertThat(counts.keySet())
           .as("split a larger package by subject")
           .filteredOn(directory -> counts.getOrDefault(directory, 0L) > 30)
-          .containsExactly(client);
+          .isEmpty();
     }
   }
 

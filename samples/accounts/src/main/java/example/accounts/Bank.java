@@ -1,6 +1,6 @@
 package example.accounts;
 
-import io.varve.client.Scan;
+import io.varve.client.VarveScan;
 import io.varve.spring.VarveTemplate;
 import java.util.Optional;
 import org.springframework.stereotype.Service;
@@ -54,7 +54,7 @@ class Bank {
   /** Returns the sum of all balances, at one revision. */
   public long total() {
     return varve
-        .scan(Scan.prefix("accounts/"))
+        .scan(VarveScan.prefix("accounts/"))
         .mapToLong(entry -> varve.fromJson(entry.value(), Account.class).balance())
         .sum();
   }

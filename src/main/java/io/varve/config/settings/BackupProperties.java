@@ -6,7 +6,7 @@ import io.varve.backup.encryption.BackupEncryption;
 import io.varve.config.settings.binding.ValueCheck;
 import io.varve.log.BackupPin;
 import io.varve.log.segment.LogSizes;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;

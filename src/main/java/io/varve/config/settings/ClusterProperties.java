@@ -6,7 +6,7 @@ import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.peer.NodeCertificates;
 import io.varve.config.settings.binding.ValueCheck;
-import io.varve.model.Durability;
+import io.varve.model.api.Durability;
 import io.varve.security.Truststores;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -10,7 +10,7 @@ import io.varve.checkpoint.CheckpointOrigin;
 import io.varve.checkpoint.CheckpointService;
 import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.JobRunner;
-import io.varve.model.ErrorCode;
+import io.varve.model.api.ErrorCode;
 import io.varve.web.auth.Requires;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;

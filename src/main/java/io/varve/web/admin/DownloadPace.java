@@ -1,7 +1,7 @@
 package io.varve.web.admin;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
+import io.varve.model.api.ErrorCode;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;

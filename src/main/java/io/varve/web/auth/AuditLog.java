@@ -2,8 +2,8 @@ package io.varve.web.auth;
 
 import io.varve.clock.StoreClock;
 import io.varve.evm.Chain;
-import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
+import io.varve.model.api.ErrorCode;
 import io.varve.security.access.AccessChange;
 import io.varve.security.access.Action;
 import io.varve.tracing.RequestTraceId;

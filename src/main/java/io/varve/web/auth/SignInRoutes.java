@@ -1,8 +1,8 @@
 package io.varve.web.auth;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.security.TrustedIssuers;
 import io.varve.security.oidc.SignIn;
 import io.varve.web.request.ApiRequest;

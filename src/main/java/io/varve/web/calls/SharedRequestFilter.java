@@ -1,8 +1,8 @@
 package io.varve.web.calls;
 
 import io.varve.evm.Chain;
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
+import io.varve.model.api.ErrorCode;
 import io.varve.store.SessionScope;
 import io.varve.web.auth.AuthenticationFilter;
 import io.varve.web.http.RawRequestPath;

@@ -1,8 +1,8 @@
 package io.varve.web.compression;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.List;

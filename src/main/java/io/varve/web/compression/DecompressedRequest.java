@@ -1,6 +1,6 @@
 package io.varve.web.compression;
 
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.web.http.DelegatingServletInputStream;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;

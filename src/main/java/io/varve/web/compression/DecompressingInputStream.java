@@ -1,7 +1,7 @@
 package io.varve.web.compression;
 
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.web.http.ArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
-import io.varve.model.ErrorCode;
+import io.varve.model.api.ErrorCode;
 import io.varve.txn.coordination.CoordinationStep;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;

@@ -4,7 +4,7 @@ import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
-import io.varve.model.ErrorCode;
+import io.varve.model.api.ErrorCode;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiResponseHeaders;
 import java.lang.annotation.ElementType;

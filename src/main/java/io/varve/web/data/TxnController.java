@@ -4,7 +4,7 @@ import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
-import io.varve.model.ErrorCode;
+import io.varve.model.api.ErrorCode;
 import io.varve.security.access.Action;
 import io.varve.txn.WriteView;
 import io.varve.txn.ops.Condition;

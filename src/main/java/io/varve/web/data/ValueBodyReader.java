@@ -1,8 +1,8 @@
 package io.varve.web.data;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
+import io.varve.model.api.ErrorCode;
 import io.varve.store.MvccTransactionManager;
 import io.varve.web.http.ExpiryParser;
 import io.varve.web.idempotency.RequestFingerprint;

@@ -7,7 +7,7 @@ final class LoopbackHosts {
   /** RFC 6761 reserves localhost and its subdomains for this; RFC 1122 reserves 127.0.0.0/8. */
   private static final Pattern LOOPBACK =
       Pattern.compile(
-          "(?:(?:[a-z0-9-]+\\.)*localhost"
+          "(?:(?:[a-z0-9_-]+\\.)*localhost"
               + "|127(?:\\.(?:25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3}"
               + "|\\[::1])(?::[0-9]{0,5})?",
           Pattern.CASE_INSENSITIVE);

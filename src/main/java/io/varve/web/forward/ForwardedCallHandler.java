@@ -8,7 +8,7 @@ import io.varve.cluster.proto.ForwardResponse.Part;
 import io.varve.cluster.proto.HttpCall;
 import io.varve.cluster.proto.HttpHeader;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.security.ClientCertificate;
 import io.varve.web.auth.ClientCertificateResolver;
 import io.varve.web.calls.CallRequest;

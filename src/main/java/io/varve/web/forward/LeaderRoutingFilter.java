@@ -6,7 +6,7 @@ import io.varve.cluster.model.MemberState;
 import io.varve.evm.Chain;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.store.MvccTransactionManager;
 import io.varve.web.calls.SharedRequestFilter;
 import io.varve.web.http.ForwardingHeaders;

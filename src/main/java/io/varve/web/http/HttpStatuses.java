@@ -1,9 +1,9 @@
 package io.varve.web.http;
 
 import io.varve.model.AccessErrors;
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 

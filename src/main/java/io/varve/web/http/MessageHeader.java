@@ -1,7 +1,7 @@
 package io.varve.web.http;
 
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.Attribution;
 import jakarta.servlet.http.HttpServletRequest;
 import java.nio.ByteBuffer;

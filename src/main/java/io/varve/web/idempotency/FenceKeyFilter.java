@@ -1,8 +1,8 @@
 package io.varve.web.idempotency;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyId;
 import io.varve.model.StoreErrors;
+import io.varve.model.api.ErrorCode;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.IdempotentRequests;
 import io.varve.web.http.RawRequestPath;

@@ -82,6 +82,11 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
     return new RequestFingerprint(bytes, bytes);
   }
 
+  /** Returns whether a stored fingerprint is that of a {@link CallId}. */
+  public static boolean isOfCall(byte[] stored) {
+    return Arrays.equals(stored, Long.BYTES, BYTES, new byte[BYTES], Long.BYTES, BYTES);
+  }
+
   /** Returns the sequence number in the fingerprint of a {@link CallId}. */
   public static long sequenceIn(byte[] stored) {
     return ByteBuffer.wrap(stored).getLong();

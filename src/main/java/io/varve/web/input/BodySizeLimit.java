@@ -1,8 +1,8 @@
 package io.varve.web.input;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.LimitErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.web.http.ArrayInputStream;
 import io.varve.web.limits.ByteBudget;
 import java.io.EOFException;

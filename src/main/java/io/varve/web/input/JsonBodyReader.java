@@ -1,6 +1,6 @@
 package io.varve.web.input;
 
-import io.varve.model.ErrorCode;
+import io.varve.model.api.ErrorCode;
 import io.varve.web.idempotency.RequestFingerprint;
 import io.varve.web.json.JsonErrorTranslator;
 import io.varve.web.json.LimitedJsonBody;

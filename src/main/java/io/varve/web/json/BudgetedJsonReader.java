@@ -1,7 +1,7 @@
 package io.varve.web.json;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.LimitErrors;
+import io.varve.model.api.ErrorCode;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
 import java.io.FilterInputStream;

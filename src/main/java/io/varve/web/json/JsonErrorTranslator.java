@@ -1,8 +1,8 @@
 package io.varve.web.json;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

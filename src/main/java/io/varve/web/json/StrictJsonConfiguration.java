@@ -1,8 +1,8 @@
 package io.varve.web.json;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.varve.model.ErrorCode;
 import io.varve.model.LimitErrors;
+import io.varve.model.api.ErrorCode;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import tools.jackson.core.StreamReadConstraints;

@@ -2,7 +2,7 @@ package io.varve.web.limits;
 
 import io.varve.model.LimitErrors;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.capacity.CallerQuota;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;

@@ -1,6 +1,6 @@
 package io.varve.web.openapi;
 
-import io.varve.model.ErrorCode;
+import io.varve.model.api.ErrorCode;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;

@@ -1,6 +1,6 @@
 package io.varve.web.openapi;
 
-import io.varve.model.ErrorCode;
+import io.varve.model.api.ErrorCode;
 import java.util.Map;
 
 /** Provides the OpenAPI document with the status, an example and the schema of each problem. */

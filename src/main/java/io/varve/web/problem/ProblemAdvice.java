@@ -2,9 +2,9 @@ package io.varve.web.problem;
 
 import static java.util.stream.Collectors.joining;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.web.http.HttpStatuses;
 import io.varve.web.json.JsonErrorTranslator;
 import jakarta.servlet.ServletException;

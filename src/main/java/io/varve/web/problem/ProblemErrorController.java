@@ -1,6 +1,6 @@
 package io.varve.web.problem;
 
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.web.http.HttpStatuses;
 import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.http.HttpServletRequest;

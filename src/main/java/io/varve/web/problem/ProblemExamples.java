@@ -3,7 +3,6 @@ package io.varve.web.problem;
 import static io.varve.model.LimitErrors.tooLarge;
 
 import io.varve.model.AccessErrors;
-import io.varve.model.ErrorCode;
 import io.varve.model.HistoryErrors;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -13,8 +12,9 @@ import io.varve.model.MirrorErrors;
 import io.varve.model.MirroredRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.conflict.ConflictKind;
 import io.varve.txn.coordination.CoordinationErrors;

@@ -2,8 +2,8 @@ package io.varve.web.problem;
 
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.varve.model.ErrorCode;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.txn.conflict.Conflict;
 import io.varve.web.http.HttpStatuses;
 import java.lang.reflect.Constructor;

@@ -1,8 +1,8 @@
 package io.varve.web.problem;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.store.MvccTransactionManager;
 import io.varve.tracing.RequestTraceId;
 import io.varve.web.auth.AuditLog;

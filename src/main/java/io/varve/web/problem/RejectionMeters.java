@@ -2,7 +2,7 @@ package io.varve.web.problem;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.varve.model.ErrorCode;
+import io.varve.model.api.ErrorCode;
 import io.varve.web.http.HttpStatuses;
 import java.util.EnumMap;
 import java.util.Locale;

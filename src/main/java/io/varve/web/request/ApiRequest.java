@@ -1,7 +1,7 @@
 package io.varve.web.request;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
+import io.varve.model.api.ErrorCode;
 import io.varve.model.history.Attribution;
 import io.varve.web.http.DelegatingServletInputStream;
 import io.varve.web.http.MessageHeader;

@@ -1,7 +1,7 @@
 package io.varve.web.routing;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
+import io.varve.model.api.ErrorCode;
 import io.varve.web.http.RawRequestPath;
 import io.varve.web.input.JsonBodyReader;
 import io.varve.web.request.ApiRequest;

@@ -3,11 +3,13 @@ package io.varve.web.tomcat;
 import io.varve.model.capacity.ConnectionShares;
 import io.varve.runtime.BusyWait;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.coyote.Processor;
 import org.apache.coyote.http11.Http11NioProtocol;
 import org.apache.coyote.http11.Http11Processor;
+import org.apache.tomcat.util.buf.MessageBytes;
 import org.apache.tomcat.util.net.AbstractEndpoint.Handler.SocketState;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,20 @@ public final class KeepAliveProtocol extends Http11NioProtocol {
           OpenConnections.setCaller(getRequest(), null);
         }
         return state;
+      }
+
+      /** Tomcat refuses a name with an underscore, as Docker Swarm and Compose make them. */
+      @Override
+      protected void parseHost(@Nullable MessageBytes host) {
+        if (host == null || host.isNull() || host.getByteChunk().indexOf('_', 0) < 0) {
+          super.parseHost(host);
+          return;
+        }
+        byte[] name = host.toString().replace('_', 'x').getBytes(StandardCharsets.ISO_8859_1);
+        MessageBytes accepted = MessageBytes.newInstance();
+        accepted.setBytes(name, 0, name.length);
+        super.parseHost(accepted);
+        getRequest().serverName().setString(host.toString().replaceFirst(":\\d*$", ""));
       }
     };
   }

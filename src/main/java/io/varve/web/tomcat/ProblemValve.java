@@ -1,8 +1,8 @@
 package io.varve.web.tomcat;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.web.http.HttpStatuses;
 import io.varve.web.http.KeyParser;
 import io.varve.web.http.SecurityHeaders;

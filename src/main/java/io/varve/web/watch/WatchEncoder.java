@@ -2,13 +2,13 @@ package io.varve.web.watch;
 
 import io.varve.feed.FeedEvent;
 import io.varve.model.Entry;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
-import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.Attribution;
 import io.varve.security.access.Action;
 import io.varve.security.access.Principal;

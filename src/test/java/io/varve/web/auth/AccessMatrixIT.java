@@ -299,6 +299,7 @@ final class AccessMatrixIT {
         Endpoint.of("POST", "/v1/admin/prune", "{}", OPERATE),
         Endpoint.of("POST", "/v1/admin/prune", "{\"keepAge\":\"PT9H\"}", ADMIN),
         Endpoint.of("POST", "/v1/admin/erase", "{}", ADMIN),
+        Endpoint.of("POST", "/v1/admin/idempotency-keys/drop", "{}", ADMIN),
         Endpoint.of("GET", "/v1/admin/erasures", "", ADMIN),
         Endpoint.of("POST", "/v1/admin/compact", "", OPERATE),
         Endpoint.of("GET", CHECKPOINT, "", OPERATE),

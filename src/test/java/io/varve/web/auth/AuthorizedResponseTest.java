@@ -2,8 +2,8 @@ package io.varve.web.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreFailure;
+import io.varve.model.api.ErrorCode;
 import io.varve.security.Identity;
 import io.varve.security.access.Action;
 import io.varve.web.request.Caller;

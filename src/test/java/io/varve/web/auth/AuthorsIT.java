@@ -2,12 +2,12 @@ package io.varve.web.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
-import io.varve.client.VarveVersion;
-import io.varve.client.WatchEvent;
-import io.varve.client.WatchStream;
+import io.varve.client.VarveScan;
+import io.varve.client.history.KeyVersion;
+import io.varve.client.watch.WatchEvent;
+import io.varve.client.watch.WatchStream;
 import io.varve.model.Key;
 import io.varve.security.HashedToken;
 import io.varve.security.TokenAuthenticator;
@@ -219,9 +219,9 @@ final class AuthorsIT {
 
       assertThat(view.history("java").versions())
           .allMatch(version -> "token:ada".equals(version.author()))
-          .extracting(VarveVersion::message)
+          .extracting(KeyVersion::message)
           .containsExactly(null, message, message, message);
-      try (WatchStream events = view.watch(Scan.prefix("java")).after(first).open()) {
+      try (WatchStream events = view.watch(VarveScan.prefix("java")).after(first).open()) {
         WatchEvent event = events.next();
         while (!(event instanceof WatchEvent.Commit commit)) {
           event = events.next();

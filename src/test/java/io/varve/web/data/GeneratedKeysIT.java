@@ -2,10 +2,10 @@ package io.varve.web.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.client.ClientTransaction;
 import io.varve.client.CommitOutcome;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
+import io.varve.client.VarveTransaction;
 import io.varve.client.VarveValue;
 import io.varve.model.RevisionKey;
 import io.varve.web.Api;
@@ -247,7 +247,7 @@ final class GeneratedKeysIT {
   @Test
   void client_learnsTheKeysOfACommit() {
     try (VarveClient client = VarveClient.connect(URI.create("http://127.0.0.1:" + port));
-        ClientTransaction transaction = client.begin()) {
+        VarveTransaction transaction = client.begin()) {
       var _ = transaction.run(VarveOperation.append("generated/i/", VarveValue.text("v")));
 
       var committed = (CommitOutcome.Committed) transaction.commit();

@@ -9,9 +9,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
-import io.varve.client.WatchEvent;
+import io.varve.client.VarveScan;
+import io.varve.client.watch.WatchEvent;
+import io.varve.embedded.Options;
+import io.varve.embedded.Varve;
 import io.varve.etcd.api.AlarmRequest;
 import io.varve.etcd.api.Event;
 import io.varve.etcd.api.ImportRequest;
@@ -82,6 +84,8 @@ final class EtcdRestartIT {
       var _ = etcd.revoke(lease);
       assertThat(stream.events(1).getLast().getPrevKv()).isEqualTo(found.getKvs(0));
     }
+    assertThatThrownBy(() -> Varve.open(directory, Options.defaults()).close())
+        .hasMessageContaining("the library would damage (etcd API)");
   }
 
   @Test
@@ -156,7 +160,7 @@ final class EtcdRestartIT {
 
   private static long firstCommitOverHttp(EtcdNode node, String folder, long after) {
     try (var client = VarveClient.connect(URI.create("http://127.0.0.1:" + node.httpPort()));
-        var events = client.watch(Scan.prefix("etcd/k/" + folder)).after(after).open()) {
+        var events = client.watch(VarveScan.prefix("etcd/k/" + folder)).after(after).open()) {
       while (true) {
         if (events.next() instanceof WatchEvent.Commit commit) {
           return commit.revision();

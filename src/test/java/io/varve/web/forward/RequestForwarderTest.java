@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.RawMessage;
 import io.varve.cluster.model.Member;
-import io.varve.model.ErrorCode;
 import io.varve.model.LimitErrors;
 import io.varve.model.StoreFailure;
 import io.varve.model.TransactionErrors;
+import io.varve.model.api.ErrorCode;
 import io.varve.security.TestCertificate;
 import io.varve.web.http.DelegatingServletInputStream;
 import io.varve.web.limits.ByteBudget;

@@ -3,9 +3,9 @@ package io.varve.web.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.txn.ReadPoint;
 import java.time.Instant;
 import java.util.Set;

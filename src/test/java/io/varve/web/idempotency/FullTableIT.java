@@ -29,6 +29,7 @@ final class FullTableIT {
     api = new Api(port);
     String plain = begin("{}");
     String keyed = begin("{}");
+    String overflowing = begin("{\"timeout\":\"PT5M\"}");
     assertThat(putWithKey("1").status()).isEqualTo(201);
     assertThat(putWithKey("2").status()).isEqualTo(200);
 
@@ -48,6 +49,21 @@ final class FullTableIT {
         .contains("{\"name\":\"idempotency_records\",\"used\":5,\"limit\":2}")
         .contains("{\"name\":\"client_slots\",\"used\":5,\"limit\":4}")
         .contains("\"name\":\"watchers\"");
+    checkThatADropForgetsOnlyKeys(overflowing, client + ".9.1");
+  }
+
+  /** The record of the slot of {@code call} is charged like the record of a key. */
+  private void checkThatADropForgetsOnlyKeys(String commit, String call) {
+    String write = WRITE.replace("\"t\"", "\"late\"");
+    assertThat(post(commit, write, CallId.HEADER, call).status()).isEqualTo(200);
+    String drop = "/v1/admin/idempotency-keys/drop";
+    assertThat(api.post(drop, "{\"olderThan\":\"PT1H\"}").body()).contains("\"dropped\":0,");
+    assertThat(api.post(drop, "{\"olderThan\":\"PT0S\"}").body())
+        .contains("\"dropped\":3,", "runs again");
+
+    assertThat(post(commit, write, CallId.HEADER, call).header(IdempotencyKey.REPLAYED))
+        .isEqualTo("true");
+    assertThat(putWithKey("1").header(IdempotencyKey.REPLAYED)).isNotEqualTo("true");
   }
 
   private void fillSlots(String client) {

@@ -3,8 +3,8 @@ package io.varve.web.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.model.ErrorCode;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.web.limits.ByteBudget;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;

@@ -3,8 +3,8 @@ package io.varve.web.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.model.ErrorCode;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

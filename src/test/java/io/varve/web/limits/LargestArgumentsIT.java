@@ -2,9 +2,9 @@ package io.varve.web.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
+import io.varve.client.VarveScan;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
@@ -28,7 +28,7 @@ final class LargestArgumentsIT {
     try (VarveClient client = connect()) {
       client.batch(
           IntStream.range(0, 10_000).mapToObj(i -> VarveOperation.put("most/" + i, "v")).toList());
-      Scan all = Scan.prefix("most/").pageSize(10_000);
+      VarveScan all = VarveScan.prefix("most/").pageSize(10_000);
       assertThat(client.scan(all)).hasSize(10_000);
       assertThat(client.pop(all)).hasSize(10_000);
     }
@@ -39,9 +39,9 @@ final class LargestArgumentsIT {
     String stem = "longest/" + "é".repeat(2043) + "x";
     try (VarveClient client = connect()) {
       List.of("1", "2", "3").forEach(last -> client.put(stem + last, "v"));
-      assertThat(client.scan(Scan.range(stem + "1", stem + "4").pageSize(1))).hasSize(3);
+      assertThat(client.scan(VarveScan.range(stem + "1", stem + "4").pageSize(1))).hasSize(3);
       assertThat(client.history(stem + "1").versions()).hasSize(1);
-      assertThat(client.deleteRange(Scan.prefix("longest/")).keys()).isEqualTo(3);
+      assertThat(client.deleteRange(VarveScan.prefix("longest/")).keys()).isEqualTo(3);
     }
   }
 

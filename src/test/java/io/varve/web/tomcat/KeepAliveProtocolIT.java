@@ -14,6 +14,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
@@ -60,6 +61,14 @@ final class KeepAliveProtocolIT {
         assertThat(Objects.requireNonNull(connection.readResponse("GET")).body())
             .isEqualTo(value.getBytes(US_ASCII));
       }
+    }
+  }
+
+  @Test
+  void hostWithAnUnderscore_isServed() throws IOException {
+    try (OpenConnection connection = new OpenConnection(port)) {
+      connection.send("GET /v1/limits HTTP/1.1\r\nHost: stack_varve.localhost:8080\r\n\r\n");
+      assertThat(Objects.requireNonNull(connection.readResponse("GET")).status()).isEqualTo(200);
     }
   }
 }

@@ -2,10 +2,10 @@ package io.varve.web.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreFailure;
+import io.varve.model.api.ErrorCode;
 import io.varve.security.access.Grant;
 import io.varve.security.access.Principal;
 import io.varve.security.access.Role;

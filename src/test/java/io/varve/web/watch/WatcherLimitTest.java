@@ -2,8 +2,8 @@ package io.varve.web.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreFailure;
+import io.varve.model.api.ErrorCode;
 import org.junit.jupiter.api.Test;
 
 /** Tests for {@link WatcherLimit}. */

@@ -1,9 +1,9 @@
 package io.varve.backup;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;

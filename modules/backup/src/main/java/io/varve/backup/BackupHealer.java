@@ -1,7 +1,7 @@
 package io.varve.backup;
 
-import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.LogExport;
 import java.io.InputStream;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.varve.backup;
 
-import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.model.api.StoreException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;

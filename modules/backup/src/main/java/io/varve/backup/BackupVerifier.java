@@ -1,8 +1,8 @@
 package io.varve.backup;
 
 import io.varve.log.codec.BatchCodec;
-import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.model.api.StoreException;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.varve.backup;
 
 import io.varve.checkpoint.CheckpointEngine;
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.recovery.CheckpointDescriptor;
 import io.varve.storage.StorageFile;

@@ -2,8 +2,8 @@ package io.varve.backup;
 
 import io.varve.backup.encryption.BackupEncryption;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.model.api.StoreException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

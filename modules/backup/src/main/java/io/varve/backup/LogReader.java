@@ -1,7 +1,7 @@
 package io.varve.backup;
 
 import io.varve.log.LogRecord;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

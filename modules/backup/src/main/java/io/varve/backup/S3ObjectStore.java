@@ -1,7 +1,7 @@
 package io.varve.backup;
 
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;

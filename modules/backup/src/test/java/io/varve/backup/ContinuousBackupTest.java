@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.checkpoint.CheckpointFixture;
 import io.varve.log.Write;
-import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.gc.PruneRequest;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.backup.encryption.BackupEncryption;
 import io.varve.backup.encryption.Keyset;
-import io.varve.model.ErrorCode;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.read.StateDigest;
 import java.io.ByteArrayInputStream;

@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.Secret;
 import io.varve.log.Write;
-import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
 import io.varve.model.history.Erasure;
 import io.varve.model.history.TagName;
 import io.varve.mvcc.ManualClock;

@@ -4,8 +4,8 @@ import io.varve.cli.output.AccessViews;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
-import io.varve.client.AccessInfo;
-import io.varve.client.CallerInfo;
+import io.varve.client.admin.AccessInfo;
+import io.varve.client.admin.CallerInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -41,7 +41,7 @@ final class AccessCommands {
 
   @Command(name = "whoami", description = "Shows your name, your groups and your rights.")
   static void whoami(@Mixin CommandContext context) {
-    CallerInfo caller = context.clientForOneRead().caller();
+    CallerInfo caller = context.clientForOneRead().admin().caller();
     context.printer().one(AccessViews.caller(caller));
     if (caller.rights().read().isEmpty() && caller.rights().service().isEmpty()) {
       context

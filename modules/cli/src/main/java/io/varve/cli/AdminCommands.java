@@ -6,16 +6,16 @@ import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
 import io.varve.cli.output.StatusViews;
-import io.varve.client.CheckpointInfo;
 import io.varve.client.ForbiddenException;
-import io.varve.client.HoldInfo;
-import io.varve.client.HotKey;
-import io.varve.client.MirrorInfo;
-import io.varve.client.PruneOptions;
-import io.varve.client.VarveAdmin;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
-import io.varve.client.VerificationReport;
+import io.varve.client.admin.CheckpointInfo;
+import io.varve.client.admin.HoldInfo;
+import io.varve.client.admin.HotKey;
+import io.varve.client.admin.MirrorInfo;
+import io.varve.client.admin.PruneOptions;
+import io.varve.client.admin.VarveAdmin;
+import io.varve.client.admin.VerificationReport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -156,6 +156,31 @@ final class AdminCommands {
             .admin()
             .prune(new PruneOptions(key, named.prefix(), keepVersions, keepAge, dryRun))
             .json());
+  }
+
+  @Command(
+      name = "drop-idempotency-keys",
+      description = {
+        "Forgets old idempotency keys, to make room when their table is full.",
+        "A later retry of a request with such a key runs again."
+      })
+  static void dropIdempotencyKeys(
+      @Mixin CommandContext context,
+      @Option(
+              names = "--older-than",
+              required = true,
+              paramLabel = "DURATION",
+              description = "Drop the keys above this age, such as 1h.")
+          Duration age,
+      @Mixin ConfirmOption confirmation) {
+    String warning = "If a client retries a request with a dropped key, the request runs again.";
+    if (confirmation.isConfirmed()) {
+      context.shell().err().println(warning);
+    } else {
+      context.confirm(warning);
+    }
+    long dropped = context.admin().dropIdempotencyKeys(age);
+    context.printer().one(CommandOutput.of(CommandOutput.object().put("dropped", dropped)));
   }
 
   @Command(name = "top", description = "Shows rates, lags and hot keys, refreshed at an interval.")

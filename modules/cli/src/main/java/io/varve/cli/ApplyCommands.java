@@ -11,17 +11,16 @@ import io.varve.cli.release.Plan;
 import io.varve.cli.release.Rollout;
 import io.varve.cli.release.RolloutOptions;
 import io.varve.client.ConditionalTransaction;
-import io.varve.client.ConditionalTransactionResult;
-import io.varve.client.Report;
-import io.varve.client.Scan;
-import io.varve.client.StorePoint;
-import io.varve.client.TagInfo;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveCondition;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
-import io.varve.client.VarveReports;
+import io.varve.client.VarveScan;
+import io.varve.client.history.StorePoint;
+import io.varve.client.history.TagInfo;
+import io.varve.client.report.VarveReport;
+import io.varve.client.report.VarveReports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -66,7 +65,7 @@ final class ApplyCommands {
           VarveKey prefix)
       throws IOException, InterruptedException {
     var _ = rollout.check();
-    Scan range = Scan.prefix(prefix);
+    VarveScan range = VarveScan.prefix(prefix);
     Plan plan = options.plan(context.client(), new KeyDirectory(directory, prefix));
     CommandOutput shown = plan.show(context.client(), reveal.of(context::caller));
     Printer printer = context.printer();
@@ -147,7 +146,7 @@ final class ApplyCommands {
   }
 
   private static CommandOutput instance(VarveReports.Received received) {
-    Report report = received.report();
+    VarveReport report = received.report();
     ObjectNode json =
         CommandOutput.object()
             .put("caller", received.caller())
@@ -194,7 +193,10 @@ final class ApplyCommands {
       long revision = AsOfOptions.newestRevision(client);
       Plan plan =
           Plan.of(
-              files, client.at(revision).scan(Scan.prefix(directory.prefix())), revision, syntax);
+              files,
+              client.at(revision).scan(VarveScan.prefix(directory.prefix())),
+              revision,
+              syntax);
       if (files.isEmpty() && !plan.differences().isEmpty() && !isForced) {
         throw new CommandException(
             ExitCode.USAGE,
@@ -208,7 +210,7 @@ final class ApplyCommands {
      * Returns whether the tag is still to be created. A job that runs again finds its own tag, and
      * any other tag of that name ends the command before it writes.
      */
-    private boolean needsTag(VarveClient client, Scan range, Plan plan) {
+    private boolean needsTag(VarveClient client, VarveScan range, Plan plan) {
       if (tag == null) {
         return false;
       }
@@ -234,12 +236,12 @@ final class ApplyCommands {
       return false;
     }
 
-    private Rollout.Change commit(VarveClient client, Scan range, Plan plan) {
+    private Rollout.Change commit(VarveClient client, VarveScan range, Plan plan) {
       if (plan.differences().isEmpty()) {
         return new Rollout.Change(plan.revision(), false);
       }
       long planned = since == null ? plan.revision() : Math.min(since, plan.revision());
-      ConditionalTransactionResult done =
+      ConditionalTransaction.Result done =
           client.run(
               new ConditionalTransaction(
                   List.of(VarveCondition.unchangedSince(range, planned)),

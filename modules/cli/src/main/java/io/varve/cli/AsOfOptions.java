@@ -3,12 +3,12 @@ package io.varve.cli;
 import io.varve.cli.formats.TimeArgument;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
-import io.varve.client.ClientTransaction;
-import io.varve.client.ClientTransactionOptions;
 import io.varve.client.EntryReader;
-import io.varve.client.Scan;
-import io.varve.client.StorePoint;
+import io.varve.client.TransactionOptions;
 import io.varve.client.VarveClient;
+import io.varve.client.VarveScan;
+import io.varve.client.VarveTransaction;
+import io.varve.client.history.StorePoint;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ final class AsOfOptions {
   }
 
   /** Returns a reader that reads all {@code parts} at one revision. */
-  EntryReader of(VarveClient client, List<Scan> parts) {
+  EntryReader of(VarveClient client, List<VarveScan> parts) {
     return isNow() && parts.size() > 1 ? client.at(newestRevision(client)) : of(client);
   }
 
@@ -55,8 +55,8 @@ final class AsOfOptions {
   }
 
   static long newestRevision(VarveClient client) {
-    try (ClientTransaction now =
-        client.begin(new ClientTransactionOptions(null, true, null, null, null))) {
+    try (VarveTransaction now =
+        client.begin(new TransactionOptions(null, true, null, null, null))) {
       return now.snapshotRevision();
     }
   }

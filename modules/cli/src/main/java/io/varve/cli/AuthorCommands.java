@@ -3,10 +3,10 @@ package io.varve.cli;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
-import io.varve.client.VarveVersion;
+import io.varve.client.VarveScan;
+import io.varve.client.history.KeyVersion;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,7 @@ final class AuthorCommands {
     if (limit < 1) {
       throw new CommandException(ExitCode.USAGE, "--limit must be at least 1.");
     }
-    Scan pages = range.scan(context).pageSize(Math.min(limit, MAX_COMMITS_PER_PAGE));
+    VarveScan pages = range.scan(context).pageSize(Math.min(limit, MAX_COMMITS_PER_PAGE));
     VarveClient client = context.client();
     long prunedTo = client.prunedTo(pages);
     var last = new AtomicLong();
@@ -78,8 +78,8 @@ final class AuthorCommands {
   static void blame(
       @Mixin CommandContext context, @Mixin RangeOptions range, @Mixin AsOfOptions asOf) {
     VarveClient client = context.client();
-    List<Scan> parts = range.parts(context);
-    Map<Long, VarveVersion> known = new HashMap<>();
+    List<VarveScan> parts = range.parts(context);
+    Map<Long, KeyVersion> known = new HashMap<>();
     context
         .printer()
         .table(
@@ -92,21 +92,21 @@ final class AuthorCommands {
    * Returns the version that has the author and the message of the commit that wrote an entry, or
    * null if that version has been pruned in the meantime.
    */
-  private static @Nullable VarveVersion version(
-      VarveClient client, VarveEntry entry, Map<Long, VarveVersion> known) {
+  private static @Nullable KeyVersion version(
+      VarveClient client, VarveEntry entry, Map<Long, KeyVersion> known) {
     if (!known.containsKey(entry.revision())) {
       if (known.size() >= MAX_KNOWN_COMMITS) {
         known.clear();
       }
-      for (VarveVersion version : client.history(entry.key(), 1, entry.revision() + 1).versions()) {
+      for (KeyVersion version : client.history(entry.key(), 1, entry.revision() + 1).versions()) {
         known.put(version.revision(), withoutValue(version));
       }
     }
     return known.get(entry.revision());
   }
 
-  private static VarveVersion withoutValue(VarveVersion version) {
-    return new VarveVersion(
+  private static KeyVersion withoutValue(KeyVersion version) {
+    return new KeyVersion(
         version.revision(), null, version.time(), version.author(), version.message());
   }
 }

@@ -7,10 +7,10 @@ import io.varve.cli.output.DurableRename;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
-import io.varve.client.RestoreReport;
-import io.varve.client.Scan;
-import io.varve.client.StorePoint;
-import io.varve.client.VarveAdmin;
+import io.varve.client.VarveScan;
+import io.varve.client.admin.RestoreReport;
+import io.varve.client.admin.VarveAdmin;
+import io.varve.client.history.StorePoint;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -287,7 +287,7 @@ final class BackupCommands {
     if (source == null) {
       StorePoint moment =
           to instanceof StorePoint.AtTag
-              ? StorePoint.of(TagCommands.revisionOf(context, to, Scan.all()))
+              ? StorePoint.of(TagCommands.revisionOf(context, to, VarveScan.all()))
               : to;
       restored = admin.restoreTo(moment, from, confirmed(context, replaced));
     } else if (CHECKPOINT_ID.matcher(source).matches()) {

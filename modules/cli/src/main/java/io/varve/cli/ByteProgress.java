@@ -1,6 +1,6 @@
 package io.varve.cli;
 
-import io.varve.client.TransferListener;
+import io.varve.client.admin.TransferListener;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

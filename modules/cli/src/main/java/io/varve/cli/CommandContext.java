@@ -11,11 +11,11 @@ import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
 import io.varve.cli.release.Rollout;
 import io.varve.cli.release.RolloutOptions;
-import io.varve.client.CallerInfo;
-import io.varve.client.Scan;
-import io.varve.client.VarveAdmin;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import io.varve.client.VarveScan;
+import io.varve.client.admin.CallerInfo;
+import io.varve.client.admin.VarveAdmin;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -136,7 +136,7 @@ final class CommandContext implements AutoCloseable {
   /** Returns the caller as of the last second, so that a long command sees new secret prefixes. */
   CallerInfo caller() {
     if (caller == null || System.nanoTime() - callerReadNanos > TimeUnit.SECONDS.toNanos(1)) {
-      caller = client().caller();
+      caller = client().admin().caller();
       callerReadNanos = System.nanoTime();
     }
     return caller;
@@ -146,13 +146,13 @@ final class CommandContext implements AutoCloseable {
    * Returns the parts of a range that the caller may read, in the order of the scan. If there is no
    * such part, returns the range, so that the server refuses it.
    */
-  List<Scan> readable(Scan range) {
-    List<Scan> parts =
+  List<VarveScan> readable(VarveScan range) {
+    List<VarveScan> parts =
         caller().rights().read().stream().flatMap(own -> range.intersection(own).stream()).toList();
     return parts.isEmpty() ? List.of(range) : range.reverse() ? parts.reversed() : parts;
   }
 
-  Rollout rollout(Scan scope, RolloutOptions options) {
+  Rollout rollout(VarveScan scope, RolloutOptions options) {
     Map<String, @Nullable Object> given = new LinkedHashMap<>();
     given.put("--url", url == null ? null : url.replaceAll("//[^/]*@", "//"));
     given.put("--profile", profile);

@@ -3,13 +3,13 @@ package io.varve.cli;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
-import io.varve.client.ChangedEntry;
-import io.varve.client.EraseOptions;
-import io.varve.client.ErasureInfo;
 import io.varve.client.ForbiddenException;
-import io.varve.client.Scan;
-import io.varve.client.VarveAdmin;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveScan;
+import io.varve.client.admin.EraseOptions;
+import io.varve.client.admin.ErasureInfo;
+import io.varve.client.admin.VarveAdmin;
+import io.varve.client.history.ChangedEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -102,7 +102,7 @@ final class EraseCommands {
   private static void confirm(CommandContext context, EraseOptions options) {
     if (options.isPrefix()) {
       try (Stream<ChangedEntry> entries =
-          context.client().changedSince(Scan.prefix(options.key()), 0)) {
+          context.client().changedSince(VarveScan.prefix(options.key()), 0)) {
         List<VarveKey> first = new ArrayList<>();
         long total = 0;
         for (Iterator<ChangedEntry> each = entries.iterator(); each.hasNext(); total++) {

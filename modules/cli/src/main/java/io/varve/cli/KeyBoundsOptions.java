@@ -2,8 +2,8 @@ package io.varve.cli;
 
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
-import io.varve.client.Scan;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveScan;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -19,13 +19,13 @@ final class KeyBoundsOptions {
    * Returns a scan of {@code prefix} or, if the prefix is null, of these bounds. A prefix together
    * with a bound is a usage error.
    */
-  Scan scan(@Nullable VarveKey prefix) {
+  VarveScan scan(@Nullable VarveKey prefix) {
     if (prefix == null) {
-      return Scan.range(start, end);
+      return VarveScan.range(start, end);
     } else if (start != null || end != null) {
       throw new CommandException(
           ExitCode.USAGE, "Specify a key or a prefix, or --start and --end, not both.");
     }
-    return Scan.prefix(prefix);
+    return VarveScan.prefix(prefix);
   }
 }

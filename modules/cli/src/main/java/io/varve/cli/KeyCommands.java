@@ -10,20 +10,18 @@ import io.varve.cli.release.DocumentSyntax;
 import io.varve.cli.release.Rollout;
 import io.varve.cli.release.RolloutOptions;
 import io.varve.client.ConditionalTransaction;
-import io.varve.client.ConditionalTransactionResult;
 import io.varve.client.ForbiddenException;
-import io.varve.client.KeyHistory;
 import io.varve.client.OperationResult.RangeDeleted;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
-import io.varve.client.VarveComparison;
 import io.varve.client.VarveCondition;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
+import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
-import io.varve.client.VarveVersion;
+import io.varve.client.history.KeyHistory;
+import io.varve.client.history.KeyVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -135,7 +133,7 @@ final class KeyCommands {
     }
     Rollout.Result result =
         context
-            .rollout(Scan.key(key), rollout)
+            .rollout(VarveScan.key(key), rollout)
             .run(() -> new Rollout.Change(write.getAsLong(), true));
     context.printer().one(result.output());
     return result.exitCode();
@@ -162,14 +160,14 @@ final class KeyCommands {
     }
     VarveKey key = named.key(context);
     if (prefix != null && confirmation.asks(context)) {
-      confirmDeletion(context, Scan.prefix(prefix));
+      confirmDeletion(context, VarveScan.prefix(prefix));
     }
     List<VarveCondition> conditions = key == null ? List.of() : unchanged(key, ifRevision);
     VarveOperation delete =
         key == null
-            ? new VarveOperation.DeleteRange(Scan.prefix(Objects.requireNonNull(prefix)))
+            ? new VarveOperation.DeleteRange(VarveScan.prefix(Objects.requireNonNull(prefix)))
             : new VarveOperation.Delete(key);
-    ConditionalTransactionResult done = run(message.client(context), conditions, List.of(delete));
+    ConditionalTransaction.Result done = run(message.client(context), conditions, List.of(delete));
     RangeDeleted deleted =
         key == null
             ? counted(context, Objects.requireNonNull(prefix), done)
@@ -192,19 +190,19 @@ final class KeyCommands {
    * so a larger number is counted at the revision before the delete.
    */
   private static RangeDeleted counted(
-      CommandContext context, VarveKey prefix, ConditionalTransactionResult done) {
+      CommandContext context, VarveKey prefix, ConditionalTransaction.Result done) {
     RangeDeleted first = done.results().deletedRange(0);
     try {
       return first.more()
           ? new RangeDeleted(
-              context.client().at(done.revision() - 1).count(Scan.prefix(prefix)), false)
+              context.client().at(done.revision() - 1).count(VarveScan.prefix(prefix)), false)
           : first;
     } catch (VarveException _) {
       return first; // the delete is committed, so the command must not fail
     }
   }
 
-  private static void confirmDeletion(CommandContext context, Scan range) {
+  private static void confirmDeletion(CommandContext context, VarveScan range) {
     try (Stream<VarveKey> keys = context.client().keys(range.pageSize(ConfirmOption.SHOWN_KEYS))) {
       List<VarveKey> first = keys.limit(ConfirmOption.SHOWN_KEYS).toList();
       ConfirmOption.confirmKeys(
@@ -224,7 +222,7 @@ final class KeyCommands {
     VarveClient client = context.clientForOneRead();
     Printer printer = context.printer();
     KeyHistory history = client.history(key, limit);
-    List<VarveVersion> versions = new ArrayList<>(history.versions());
+    List<KeyVersion> versions = new ArrayList<>(history.versions());
     int shown = versions.size();
     Secrets secrets = reveal.of(context::caller);
     if (history.more() && printer.isPretty()) { // the oldest shown version needs a predecessor
@@ -247,15 +245,15 @@ final class KeyCommands {
   private static List<VarveCondition> unchanged(VarveKey key, @Nullable Long revision) {
     List<VarveCondition> conditions = new ArrayList<>();
     if (revision != null) {
-      conditions.add(new VarveCondition.OfRevision(key, VarveComparison.EQ, revision));
+      conditions.add(new VarveCondition.OfRevision(key, VarveCondition.Comparison.EQ, revision));
     }
     return conditions;
   }
 
   /** Runs a transaction whose conditions must hold. */
-  private static ConditionalTransactionResult run(
+  private static ConditionalTransaction.Result run(
       VarveClient client, List<VarveCondition> conditions, List<VarveOperation> operations) {
-    ConditionalTransactionResult done =
+    ConditionalTransaction.Result done =
         client.run(new ConditionalTransaction(conditions, operations, List.of(), null));
     if (!done.succeeded()) {
       throw new CommandException(

@@ -3,11 +3,11 @@ package io.varve.cli;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
-import io.varve.client.ChangedEntry;
 import io.varve.client.ForbiddenException;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveScan;
+import io.varve.client.history.ChangedEntry;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -55,7 +55,7 @@ final class KeyOrPrefix {
   }
 
   private static boolean isOnlyPrefix(VarveClient client, VarveKey key) {
-    try (Stream<ChangedEntry> first = client.changedSince(Scan.prefix(key).pageSize(1), 0)) {
+    try (Stream<ChangedEntry> first = client.changedSince(VarveScan.prefix(key).pageSize(1), 0)) {
       return first
           .findFirst()
           .filter(entry -> !entry.key().equals(key))

@@ -3,7 +3,7 @@ package io.varve.cli;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
-import io.varve.client.VarveLock;
+import io.varve.client.lock.VarveLock;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;

@@ -6,10 +6,10 @@ import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.process.ProcessTree;
-import io.varve.client.HeldLock;
-import io.varve.client.Problem;
 import io.varve.client.VarveException;
-import io.varve.client.VarveLock;
+import io.varve.client.VarveProblem;
+import io.varve.client.lock.HeldLock;
+import io.varve.client.lock.VarveLock;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -108,7 +108,7 @@ final class LockedProgram implements AutoCloseable {
       isWaitingForServer = false;
       return code;
     } catch (VarveException e) {
-      if (ExitCode.of(e) != ExitCode.UNAVAILABLE || e.code().equals(Problem.TLS_FAILED)) {
+      if (ExitCode.of(e) != ExitCode.UNAVAILABLE || e.code().equals(VarveProblem.TLS_FAILED)) {
         throw e;
       }
       if (!isWaitingForServer) {

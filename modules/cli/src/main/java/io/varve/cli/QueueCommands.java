@@ -7,12 +7,12 @@ import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.QueueViews;
 import io.varve.cli.output.Secrets;
-import io.varve.client.JobInfo;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveKey;
-import io.varve.client.VarveQueue;
+import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
+import io.varve.client.queue.JobInfo;
+import io.varve.client.queue.VarveQueue;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -221,7 +221,7 @@ final class QueueCommands {
   }
 
   /** Names the queues whose names lie in a range, after a command that concerns only keys. */
-  static void tellLeftOut(CommandContext context, Scan range, String fact) {
+  static void tellLeftOut(CommandContext context, VarveScan range, String fact) {
     List<String> names = context.client().queuesLeftOutOf(range);
     if (!names.isEmpty()) {
       tell(context, fact + " the jobs of these queues: " + String.join(", ", names));

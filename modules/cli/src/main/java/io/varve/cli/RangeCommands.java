@@ -8,13 +8,13 @@ import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
 import io.varve.cli.output.Secrets;
 import io.varve.client.EntryReader;
-import io.varve.client.Scan;
-import io.varve.client.StorePoint;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
-import io.varve.client.Watch;
-import io.varve.client.WatchEvent;
-import io.varve.client.WatchStream;
+import io.varve.client.VarveScan;
+import io.varve.client.history.StorePoint;
+import io.varve.client.watch.VarveWatch;
+import io.varve.client.watch.WatchEvent;
+import io.varve.client.watch.WatchStream;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -69,9 +69,9 @@ final class RangeCommands {
           @Nullable Integer limit,
       @Option(names = "--keys-only", description = "Print keys without their values.")
           boolean keysOnly) {
-    List<Scan> named = range.parts(context);
-    List<Scan> parts =
-        (reverse ? named.reversed().stream().map(Scan::reversed) : named.stream())
+    List<VarveScan> named = range.parts(context);
+    List<VarveScan> parts =
+        (reverse ? named.reversed().stream().map(VarveScan::reversed) : named.stream())
             .map(part -> limit == null ? part : part.pageSize(Math.clamp(limit, 1, 10_000)))
             .toList();
     EntryReader reader = asOf.of(context.client(), parts);
@@ -94,7 +94,7 @@ final class RangeCommands {
    * Reads the entries of a range at one revision. The newest state is streamed in one response,
    * whereas a past state is read page by page.
    */
-  static Stream<VarveEntry> entries(VarveClient client, AsOfOptions asOf, Scan scan) {
+  static Stream<VarveEntry> entries(VarveClient client, AsOfOptions asOf, VarveScan scan) {
     return asOf.isNow() ? client.scanAll(scan) : asOf.of(client).scan(scan);
   }
 
@@ -110,7 +110,7 @@ final class RangeCommands {
           @Nullable StorePoint after,
       @Option(names = "--limit", paramLabel = "N", description = "Exit after N commits.")
           @Nullable Long limit) {
-    Watch watch = context.client().watch(range.scan(context));
+    VarveWatch watch = context.client().watch(range.scan(context));
     watch =
         after == null
             ? watch

@@ -1,7 +1,7 @@
 package io.varve.cli;
 
-import io.varve.client.Scan;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveScan;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -16,26 +16,26 @@ final class RangeOptions {
    * Returns the range that the options name, or all keys if they name no range. This method may
    * send a request, as {@link KeyOrPrefix#key} does.
    */
-  Scan scan(CommandContext context) {
+  VarveScan scan(CommandContext context) {
     VarveKey key = named.key(context);
-    Scan scan = bounds.scan(key == null ? named.prefix() : key);
-    return key == null ? scan : Scan.key(key);
+    VarveScan scan = bounds.scan(key == null ? named.prefix() : key);
+    return key == null ? scan : VarveScan.key(key);
   }
 
   /**
    * Returns the range that the options name. Without these options, returns the ranges that the
    * caller may read.
    */
-  List<Scan> parts(CommandContext context) {
-    Scan scan = scan(context);
-    return scan.equals(Scan.all()) ? context.readable(scan) : List.of(scan);
+  List<VarveScan> parts(CommandContext context) {
+    VarveScan scan = scan(context);
+    return scan.equals(VarveScan.all()) ? context.readable(scan) : List.of(scan);
   }
 
   /**
    * Reads the parts one after another. An iterator over {@link Stream#flatMap} would hold each part
    * in memory.
    */
-  static <T> Stream<T> read(List<Scan> parts, Function<Scan, Stream<T>> reader) {
+  static <T> Stream<T> read(List<VarveScan> parts, Function<VarveScan, Stream<T>> reader) {
     return parts.stream().map(reader).reduce(Stream::concat).orElseGet(Stream::empty);
   }
 }

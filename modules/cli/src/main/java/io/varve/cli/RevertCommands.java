@@ -7,16 +7,16 @@ import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.RevertPreview;
 import io.varve.cli.output.Secrets;
-import io.varve.client.CommitInfo;
-import io.varve.client.Conditional;
-import io.varve.client.MissingKeys;
-import io.varve.client.Revert;
-import io.varve.client.RevertResult;
-import io.varve.client.Scan;
-import io.varve.client.StorePoint;
+import io.varve.client.ConditionalResult;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveScan;
+import io.varve.client.history.CommitInfo;
+import io.varve.client.history.MissingKeys;
+import io.varve.client.history.RevertResult;
+import io.varve.client.history.StorePoint;
+import io.varve.client.history.VarveRevert;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -55,7 +55,7 @@ final class RevertCommands {
           boolean keysOnly,
       @Option(names = "--skip-missing", description = SKIP_MISSING) boolean skipsMissing) {
     VarveClient client = context.client();
-    List<Scan> parts = range.parts(context);
+    List<VarveScan> parts = range.parts(context);
     MissingKeys missing =
         skipsMissing
             ? tellMissing(
@@ -105,8 +105,9 @@ final class RevertCommands {
       @Mixin ConfirmOption confirmation,
       @Mixin MessageOption message) {
     VarveClient client = message.client(context);
-    Revert revert = options.relaxed(options.revert(range.scan(context)));
-    Function<Revert, RevertResult> send = request -> options.send(client, options.relaxed(request));
+    VarveRevert revert = options.relaxed(options.revert(range.scan(context)));
+    Function<VarveRevert, RevertResult> send =
+        request -> options.send(client, options.relaxed(request));
     var preview = new RevertPreview(client, revert, context.shell().err(), Cli.usersClock());
     long olderSecrets = preview.warnOfOlderSecrets(context.caller().secrets());
     if (!options.isDryRun && confirmation.asks(context)) {
@@ -142,19 +143,20 @@ final class RevertCommands {
     return result.keys() == 0 ? ExitCode.NOT_FOUND : ExitCode.OK;
   }
 
-  private static String whyNothing(VarveClient client, Revert revert, RevertResult result) {
+  private static String whyNothing(VarveClient client, VarveRevert revert, RevertResult result) {
     if (result.leftAlone() > 0 || result.leftOut().skippedRanges() > 0) {
       return "no key differs, apart from those that were left out.";
     } else if (revert.isOfCommit()) {
       return "the commit changed no key" + (revert.range() == null ? "." : " of this range.");
     }
-    Scan range = Objects.requireNonNullElse(revert.range(), Scan.all());
+    VarveScan range = Objects.requireNonNullElse(revert.range(), VarveScan.all());
     return client.keys(range.pageSize(1)).findAny().isPresent()
         ? "no key differs from revision " + result.revertedTo() + "."
         : "the range has no key now, and none to bring back. Check its spelling with varve ls.";
   }
 
-  private static void tellLeftAlone(CommandContext context, Revert revert, RevertResult result) {
+  private static void tellLeftAlone(
+      CommandContext context, VarveRevert revert, RevertResult result) {
     if (result.leftOut().partial()) {
       context
           .shell()
@@ -170,7 +172,7 @@ final class RevertCommands {
     } else if (!revert.isOfCommit()) {
       QueueCommands.tellLeftOut(
           context,
-          Objects.requireNonNullElse(revert.range(), Scan.all()),
+          Objects.requireNonNullElse(revert.range(), VarveScan.all()),
           "A revert does not change");
     }
     if (result.leftAlone() > 0) {
@@ -216,7 +218,7 @@ final class RevertCommands {
               description = "Only keys with this prefix.")
           @Nullable VarveKey prefix) {
     VarveClient client = context.client();
-    Scan range = prefix == null ? Scan.all() : Scan.prefix(prefix);
+    VarveScan range = prefix == null ? VarveScan.all() : VarveScan.prefix(prefix);
     CommitInfo commit = client.commit(revision);
     MissingKeys missing =
         tellMissing(context, client.changes(revision, range.pageSize(1)).limit(1));
@@ -269,12 +271,12 @@ final class RevertCommands {
         description = "Also write Kubernetes objects whose revert is not safe.")
     private boolean isForced;
 
-    private Revert relaxed(Revert strict) {
-      Revert skipping = skipsMissing ? strict.skippingMissing() : strict;
+    private VarveRevert relaxed(VarveRevert strict) {
+      VarveRevert skipping = skipsMissing ? strict.skippingMissing() : strict;
       return isForced ? skipping.forced() : skipping;
     }
 
-    private Revert revert(Scan range) {
+    private VarveRevert revert(VarveScan range) {
       if (commit != null) {
         if (!state.isNow() || since != null || isInParts) {
           throw new CommandException(
@@ -282,18 +284,18 @@ final class RevertCommands {
               "--commit cannot be combined with --revision, --at, --if-unchanged-since or"
                   + " --in-parts.");
         }
-        if (!range.equals(Scan.all())) {
-          return Revert.commit(commit).within(range);
+        if (!range.equals(VarveScan.all())) {
+          return VarveRevert.commit(commit).within(range);
         }
-        return Revert.commit(commit);
+        return VarveRevert.commit(commit);
       }
-      if (isWhole != range.equals(Scan.all())) {
+      if (isWhole != range.equals(VarveScan.all())) {
         throw new CommandException(
             ExitCode.USAGE,
             "Specify either keys (KEY, --prefix, --start or --end), or --whole to revert every key,"
                 + " or --commit.");
       }
-      return isWhole ? Revert.whole(target()) : Revert.of(range, target());
+      return isWhole ? VarveRevert.whole(target()) : VarveRevert.of(range, target());
     }
 
     private StorePoint target() {
@@ -305,11 +307,11 @@ final class RevertCommands {
           ExitCode.USAGE, "Specify either --revision or --at: the state to go back to.");
     }
 
-    private RevertResult send(VarveClient client, Revert revert) {
+    private RevertResult send(VarveClient client, VarveRevert revert) {
       if (since == null) {
         return client.revert(revert);
       } else if (client.revertIfUnchanged(revert, since)
-          instanceof Conditional.Applied<RevertResult>(RevertResult result)) {
+          instanceof ConditionalResult.Applied<RevertResult>(RevertResult result)) {
         return result;
       }
       throw new CommandException(

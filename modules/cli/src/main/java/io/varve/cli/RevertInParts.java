@@ -2,14 +2,14 @@ package io.varve.cli;
 
 import io.varve.cli.output.ExitCode;
 import io.varve.client.ForbiddenException;
-import io.varve.client.MissingKeys;
-import io.varve.client.Revert;
-import io.varve.client.RevertResult;
-import io.varve.client.Scan;
-import io.varve.client.StorePoint;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveScan;
+import io.varve.client.history.MissingKeys;
+import io.varve.client.history.RevertResult;
+import io.varve.client.history.StorePoint;
+import io.varve.client.history.VarveRevert;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -39,7 +39,7 @@ final class RevertInParts {
 
   private final VarveClient client;
   private final ShellEnvironment shell;
-  private final Function<Revert, RevertResult> send;
+  private final Function<VarveRevert, RevertResult> send;
 
   private final boolean isGuarded;
 
@@ -59,7 +59,7 @@ final class RevertInParts {
   RevertInParts(
       VarveClient client,
       ShellEnvironment shell,
-      Function<Revert, RevertResult> send,
+      Function<VarveRevert, RevertResult> send,
       boolean isGuarded) {
     this.client = client;
     this.shell = shell;
@@ -68,12 +68,12 @@ final class RevertInParts {
   }
 
   /** Runs the revert, and returns the totals of all parts, with the revision of the last part. */
-  RevertResult run(Revert revert) {
+  RevertResult run(VarveRevert revert) {
     RevertResult plan = send.apply(revert.asDryRun());
     StorePoint target = StorePoint.of(plan.revertedTo());
-    Scan range = revert.range();
+    VarveScan range = revert.range();
     if (!plan.tooLarge()) {
-      return send.apply(new Revert(range, target, false));
+      return send.apply(new VarveRevert(range, target, false));
     }
     shell
         .err()
@@ -99,7 +99,7 @@ final class RevertInParts {
       if (!(revert.target() instanceof StorePoint.AtTag)) {
         hold(plan.revertedTo());
       }
-      revertAll(range == null ? Scan.all() : range, target);
+      revertAll(range == null ? VarveScan.all() : range, target);
       return done;
     } catch (RuntimeException e) {
       end(done.keys() > 0 || ExitCode.of(e) == ExitCode.UNAVAILABLE); // else nothing was written
@@ -140,7 +140,7 @@ final class RevertInParts {
     release();
   }
 
-  private void revertAll(Scan range, StorePoint target) {
+  private void revertAll(VarveScan range, StorePoint target) {
     VarveKey prefix = range.prefix();
     VarveKey start = prefix == null ? range.start() : prefix;
     VarveKey end = range.upperBound();
@@ -169,9 +169,9 @@ final class RevertInParts {
    */
   private void revert(@Nullable VarveKey start, @Nullable VarveKey end, List<VarveKey> keys) {
     renewHold();
-    Scan range = start == null && end == null ? null : Scan.range(start, end);
+    VarveScan range = start == null && end == null ? null : VarveScan.range(start, end);
     try {
-      add(send.apply(new Revert(range, StorePoint.of(done.revertedTo()), false)));
+      add(send.apply(new VarveRevert(range, StorePoint.of(done.revertedTo()), false)));
     } catch (VarveException e) {
       if (!e.code().equals("TRANSACTION_TOO_LARGE") || keys.size() <= 1) {
         throw e;

@@ -4,11 +4,11 @@ import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
-import io.varve.client.Scan;
-import io.varve.client.StorePoint;
-import io.varve.client.TagInfo;
 import io.varve.client.VarveKey;
-import io.varve.client.VarveTags;
+import io.varve.client.VarveScan;
+import io.varve.client.history.StorePoint;
+import io.varve.client.history.TagInfo;
+import io.varve.client.history.VarveTags;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,7 +45,7 @@ final class TagCommands {
       throw new CommandException(ExitCode.USAGE, "--delete takes only a name and a prefix.");
     }
     VarveTags tags =
-        message.client(context).tags(prefix == null ? Scan.all() : Scan.prefix(prefix));
+        message.client(context).tags(prefix == null ? VarveScan.all() : VarveScan.prefix(prefix));
     TagInfo tag =
         isDelete
             ? tags.delete(name)
@@ -56,7 +56,7 @@ final class TagCommands {
         && context
             .client()
             .at(tag.revision())
-            .keys(Scan.prefix(prefix).pageSize(1))
+            .keys(VarveScan.prefix(prefix).pageSize(1))
             .findAny()
             .isEmpty()) {
       context
@@ -79,7 +79,7 @@ final class TagCommands {
   }
 
   /** Returns the number for an option that takes a revision, or a tag of {@code range}. */
-  static long revisionOf(CommandContext context, StorePoint point, Scan range) {
+  static long revisionOf(CommandContext context, StorePoint point, VarveScan range) {
     return switch (point) {
       case StorePoint.AtRevision at -> at.revision();
       case StorePoint.AtTag tag -> context.client().tags(range).get(tag.name()).revision();

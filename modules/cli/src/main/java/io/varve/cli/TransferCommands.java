@@ -13,13 +13,13 @@ import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.DurableRename;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.release.KeyDirectory;
-import io.varve.client.BulkLoadException;
-import io.varve.client.NodeLimits;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
+import io.varve.client.VarveScan;
+import io.varve.client.admin.NodeLimits;
+import io.varve.client.bulk.BulkLoadException;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.FileInputStream;
@@ -105,7 +105,7 @@ final class TransferCommands {
       CommandContext context,
       AsOfOptions asOf,
       @Nullable Path file,
-      Scan scan,
+      VarveScan scan,
       @Nullable EntryFormat chosen)
       throws IOException {
     if (chosen == null && file != null && !file.toString().matches(".*\\.(ndjson|csv)(\\.gz)?")) {

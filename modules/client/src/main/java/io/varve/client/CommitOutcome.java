@@ -1,12 +1,19 @@
 package io.varve.client;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of {@link ClientTransaction#commit}. The writes of the transaction are applied only
- * if the outcome is {@link Committed}.
+ * The outcome of {@link VarveTransaction#commit}. The writes of the transaction are applied only if
+ * the outcome is {@link Committed}.
  */
 public sealed interface CommitOutcome {
+  /**
+   * The revision of a transaction that has neither read nor written. No call accepts this number as
+   * a revision.
+   */
+  long NO_REVISION = -1;
+
   /**
    * The transaction is committed, and all its writes are applied.
    *
@@ -36,7 +43,7 @@ public sealed interface CommitOutcome {
    *     outcome after the first commit request
    * @param problem the error that the server reported
    */
-  record Conflicted(List<VarveConflict> conflicts, Problem problem) implements CommitOutcome {
+  record Conflicted(List<Conflict> conflicts, VarveProblem problem) implements CommitOutcome {
     public Conflicted {
       conflicts = List.copyOf(conflicts);
     }
@@ -48,5 +55,17 @@ public sealed interface CommitOutcome {
    *
    * @param problem the reason why the transaction was not committed
    */
-  record RolledBack(Problem problem) implements CommitOutcome {}
+  record RolledBack(VarveProblem problem) implements CommitOutcome {}
+
+  /**
+   * A conflict with another transaction that prevented a transaction from committing.
+   *
+   * @param key the key that both transactions accessed; null if the failed transaction was too old
+   *     for the server to determine the key
+   * @param kind the kind of conflict, such as {@code READ_WRITE}
+   * @param snapshotRevision the revision that the failed transaction read
+   * @param conflictRevision the revision that the other transaction created
+   */
+  record Conflict(
+      @Nullable VarveKey key, String kind, long snapshotRevision, long conflictRevision) {}
 }

@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.internal.JsonValues;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -34,8 +35,8 @@ public interface EntryReader {
    * Reads the JSON value of {@code key}, and converts the value to an object of the given type.
    * Returns an empty result if the key does not exist.
    *
-   * @throws VarveException with the code {@link Problem#JSON_MISMATCH} if the value is not valid
-   *     JSON for the given type
+   * @throws VarveException with the code {@link VarveProblem#JSON_MISMATCH} if the value is not
+   *     valid JSON for the given type
    */
   default <T> Optional<T> get(String key, Class<T> type) {
     return get(key).map(entry -> JsonValues.read(jsonMapper(), entry, type));
@@ -65,8 +66,8 @@ public interface EntryReader {
    * Parses a value as JSON, regardless of its content type, and converts it to an object of the
    * given type.
    *
-   * @throws VarveException with the code {@link Problem#JSON_MISMATCH} if the value is not valid
-   *     JSON for the given type
+   * @throws VarveException with the code {@link VarveProblem#JSON_MISMATCH} if the value is not
+   *     valid JSON for the given type
    */
   default <T> T fromJson(VarveValue value, Class<T> type) {
     return JsonValues.read(jsonMapper(), value, type, "The value");
@@ -97,14 +98,14 @@ public interface EntryReader {
    * @throws VarveException if the server refuses a request, or cannot be reached. The stream can
    *     also throw this exception while you consume it
    */
-  Stream<VarveEntry> scan(Scan scan);
+  Stream<VarveEntry> scan(VarveScan scan);
 
   /**
    * Returns the keys of a range without their values. In all other respects, this method behaves
    * like {@link #scan}.
    */
-  Stream<VarveKey> keys(Scan scan);
+  Stream<VarveKey> keys(VarveScan scan);
 
   /** Returns the number of keys in a range. */
-  long count(Scan range);
+  long count(VarveScan range);
 }

@@ -1,7 +1,7 @@
 package io.varve.client;
 
 /** Classifies a failed request by what is known about its effect. */
-enum FailureKind {
+public enum FailureKind {
   /** The server did nothing, and would refuse the request again. */
   REFUSED,
   /** The server did nothing, but may accept the request later. */
@@ -15,21 +15,22 @@ enum FailureKind {
   private static final int INSUFFICIENT_STORAGE = 507;
 
   /** Classifies a problem by what it reveals about the effect of the request. */
-  static FailureKind of(Problem problem) {
+  public static FailureKind of(VarveProblem problem) {
     return switch (problem.status()) {
       case TOO_MANY_REQUESTS -> RETRYABLE;
       case INSUFFICIENT_STORAGE -> REFUSED;
       // A 503 from a proxy may mean that the server's response was lost. A 503 from the server
       // itself states whether the outcome is unknown.
       case UNAVAILABLE ->
-          problem.code().equals(Problem.UNEXPECTED_RESPONSE) || problem.member("outcome") != null
+          problem.code().equals(VarveProblem.UNEXPECTED_RESPONSE)
+                  || problem.member("outcome") != null
               ? UNKNOWN
               : RETRYABLE;
       default ->
           switch (problem.code()) {
-            case Problem.TRANSACTION_BUSY -> RETRYABLE;
+            case VarveProblem.TRANSACTION_BUSY -> RETRYABLE;
             // An earlier attempt at this same call is still running, or has completed.
-            case Problem.IDEMPOTENCY_IN_PROGRESS, Problem.RESPONSE_EXPIRED -> UNKNOWN;
+            case VarveProblem.IDEMPOTENCY_IN_PROGRESS, VarveProblem.RESPONSE_EXPIRED -> UNKNOWN;
             default -> problem.status() >= SERVER_ERROR ? UNKNOWN : REFUSED;
           };
     };

@@ -8,7 +8,8 @@ package io.varve.client;
 public final class ForbiddenException extends VarveException {
   private static final long serialVersionUID = 1L;
 
-  ForbiddenException(Problem problem) {
+  /** Creates an exception, for example for the test of an application. */
+  public ForbiddenException(VarveProblem problem) {
     super(problem, FailureKind.REFUSED, null);
   }
 }

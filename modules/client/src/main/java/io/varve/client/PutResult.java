@@ -1,5 +1,7 @@
 package io.varve.client;
 
+import io.varve.client.internal.EntityTag;
+
 /**
  * The result of writing a key.
  *

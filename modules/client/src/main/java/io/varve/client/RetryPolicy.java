@@ -52,7 +52,7 @@ public record RetryPolicy(
    * Returns a policy with unlimited attempts. The result has the pauses of this policy, or the
    * default pauses if this policy has no pauses.
    */
-  RetryPolicy endless() {
+  public RetryPolicy endless() {
     RetryPolicy pauses = firstPause.isZero() ? DEFAULT : this;
     return new RetryPolicy(
         Integer.MAX_VALUE,

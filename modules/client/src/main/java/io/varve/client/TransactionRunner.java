@@ -1,5 +1,9 @@
 package io.varve.client;
 
+import io.varve.client.internal.ContendedKeys;
+import io.varve.client.internal.UnhandledCaseError;
+import io.varve.client.internal.http.Backoff;
+import io.varve.client.internal.http.HttpTransport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +34,7 @@ final class TransactionRunner {
   }
 
   static <T extends @Nullable Object, E extends Exception> T run(
-      HttpTransport transport, ClientTransactionOptions options, TransactionWork<T, E> work)
-      throws E {
+      HttpTransport transport, TransactionOptions options, TransactionWork<T, E> work) throws E {
     TransactionRunner runner = new TransactionRunner(transport);
     try {
       return runner.repeat(options, work);
@@ -41,13 +44,13 @@ final class TransactionRunner {
   }
 
   private <T extends @Nullable Object, E extends Exception> T repeat(
-      ClientTransactionOptions options, TransactionWork<T, E> work) throws E {
+      TransactionOptions options, TransactionWork<T, E> work) throws E {
     while (true) {
       VarveException failure;
-      try (ClientTransaction transaction =
-          new ClientTransaction(transport, options, options.readOnly() ? null : turns)) {
+      try (VarveTransaction transaction =
+          new VarveTransaction(transport, options, options.readOnly() ? null : turns)) {
         try {
-          T result = work.run(transaction);
+          T result = transport.runRetried(work, transaction);
           failure = commit(transaction);
           if (failure == null) {
             return result;
@@ -69,7 +72,7 @@ final class TransactionRunner {
 
   /** Waits until the next attempt is due. Returns false if no further attempt is allowed. */
   private boolean pause(VarveException failure) {
-    if (!failure.code().equals(Problem.TRANSACTION_CONFLICT)) {
+    if (!failure.code().equals(VarveProblem.TRANSACTION_CONFLICT)) {
       if (failures == null) {
         failures = transport.backoff();
       }
@@ -85,7 +88,7 @@ final class TransactionRunner {
    * Commits the transaction. Returns null on success, and otherwise the reason why the transaction
    * can never commit.
    */
-  private @Nullable VarveException commit(ClientTransaction transaction) {
+  private @Nullable VarveException commit(VarveTransaction transaction) {
     // The work may have caught the exception that broke the transaction.
     if (transaction.fatalFailure() != null) {
       return transaction.fatalFailure();
@@ -102,7 +105,7 @@ final class TransactionRunner {
     throw new UnhandledCaseError(outcome);
   }
 
-  private static VarveException failed(Problem problem) {
+  private static VarveException failed(VarveProblem problem) {
     return new VarveException(problem, FailureKind.RETRYABLE, null);
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.internal.JsonValues;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -39,12 +40,13 @@ public interface TransactionView extends EntryReader {
 
   /**
    * Reads the JSON value of a key, applies {@code function} to the value, and writes the result
-   * back. The key keeps its expiry.
+   * back. The key keeps its expiry, and the value keeps the fields that {@code type} does not know.
    *
    * @return the new value, or an empty result if the key does not exist, in which case nothing is
    *     written
-   * @throws VarveException with the code {@link Problem#JSON_MISMATCH} if the value is not valid
-   *     JSON for the given type
+   * @throws VarveException with the code {@link VarveProblem#JSON_MISMATCH} if the value is not
+   *     valid JSON for the given type, or if the function changes an element of a list that has
+   *     unknown fields
    */
   default <T> Optional<T> update(String key, Class<T> type, UnaryOperator<T> function) {
     return get(key).map(entry -> JsonValues.update(this, entry, type, function));

@@ -8,7 +8,8 @@ package io.varve.client;
 public final class UnauthenticatedException extends VarveException {
   private static final long serialVersionUID = 1L;
 
-  UnauthenticatedException(Problem problem) {
+  /** Creates an exception, for example for the test of an application. */
+  public UnauthenticatedException(VarveProblem problem) {
     super(problem, FailureKind.REFUSED, null);
   }
 }

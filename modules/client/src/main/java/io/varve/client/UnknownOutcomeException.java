@@ -12,9 +12,12 @@ package io.varve.client;
 public final class UnknownOutcomeException extends VarveException {
   private static final long serialVersionUID = 1L;
 
-  UnknownOutcomeException(String what, VarveException last) {
+  /**
+   * Creates the exception for the call {@code what}, whose last attempt failed with {@code last}.
+   */
+  public UnknownOutcomeException(String what, VarveException last) {
     super(
-        new Problem(
+        new VarveProblem(
             last.status(),
             last.code(),
             "The outcome of "

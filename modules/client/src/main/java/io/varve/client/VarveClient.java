@@ -1,5 +1,43 @@
 package io.varve.client;
 
+import io.varve.client.admin.VarveAdmin;
+import io.varve.client.bulk.BulkChunk;
+import io.varve.client.bulk.BulkLoadException;
+import io.varve.client.bulk.BulkResult;
+import io.varve.client.history.ChangedEntry;
+import io.varve.client.history.CommitInfo;
+import io.varve.client.history.KeyDifference;
+import io.varve.client.history.KeyHistory;
+import io.varve.client.history.LogEntry;
+import io.varve.client.history.MissingKeys;
+import io.varve.client.history.RevertResult;
+import io.varve.client.history.StorePoint;
+import io.varve.client.history.VarveRevert;
+import io.varve.client.history.VarveTags;
+import io.varve.client.history.VarveTimeline;
+import io.varve.client.internal.BulkLoader;
+import io.varve.client.internal.ClientRuntime;
+import io.varve.client.internal.ClientSettings;
+import io.varve.client.internal.CoordinationCalls;
+import io.varve.client.internal.EntityTag;
+import io.varve.client.internal.HttpEntryReader;
+import io.varve.client.internal.JsonBinding;
+import io.varve.client.internal.RequestJson;
+import io.varve.client.internal.RequestPaths;
+import io.varve.client.internal.ResponseJson;
+import io.varve.client.internal.StreamedScan;
+import io.varve.client.internal.Utf8;
+import io.varve.client.internal.http.BearerToken;
+import io.varve.client.internal.http.Call;
+import io.varve.client.internal.http.HttpTransport;
+import io.varve.client.internal.http.Response;
+import io.varve.client.lock.LockStatus;
+import io.varve.client.lock.VarveLock;
+import io.varve.client.queue.QueueStatus;
+import io.varve.client.queue.VarveQueue;
+import io.varve.client.report.VarveReports;
+import io.varve.client.watch.RangeCache;
+import io.varve.client.watch.VarveWatch;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +63,7 @@ import tools.jackson.databind.json.JsonMapper;
  * <pre>{@code
  * try (var varve = VarveClient.connect(URI.create("http://localhost:8080"))) {
  *   varve.put("users/42", "Ada");
- *   varve.scan(Scan.prefix("users/")).forEach(user -> print(user.key(), user.text()));
+ *   varve.scan(VarveScan.prefix("users/")).forEach(user -> print(user.key(), user.text()));
  *   varve.transact(tx -> {
  *     long balance = tx.get("balance").map(entry -> Long.parseLong(entry.text())).orElse(0L);
  *     tx.put("balance", Long.toString(balance + 100));
@@ -102,17 +140,17 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   @Override
-  public Stream<VarveEntry> scan(Scan scan) {
+  public Stream<VarveEntry> scan(VarveScan scan) {
     return newest.scan(scan);
   }
 
   @Override
-  public Stream<VarveKey> keys(Scan scan) {
+  public Stream<VarveKey> keys(VarveScan scan) {
     return newest.keys(scan);
   }
 
   @Override
-  public long count(Scan range) {
+  public long count(VarveScan range) {
     return newest.count(range);
   }
 
@@ -120,7 +158,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * Returns the current state of each key in a range that was written or deleted after {@code
    * revision}.
    */
-  public Stream<ChangedEntry> changedSince(Scan range, long revision) {
+  public Stream<ChangedEntry> changedSince(VarveScan range, long revision) {
     return newest.changedSince(range, revision);
   }
 
@@ -150,7 +188,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * sends nothing for longer than {@link Builder#idleTimeout}. In a cluster, the stream first tries
    * to continue on another node, at the same revision.
    */
-  public Stream<VarveEntry> scanAll(Scan scan) {
+  public Stream<VarveEntry> scanAll(VarveScan scan) {
     return StreamedScan.open(transport, scan);
   }
 
@@ -194,16 +232,16 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * @throws VarveException with status 410 if the history of the range has been pruned at either
    *     state
    */
-  public Stream<KeyDifference> diff(Scan range, StorePoint from, @Nullable StorePoint to) {
+  public Stream<KeyDifference> diff(VarveScan range, StorePoint from, @Nullable StorePoint to) {
     return diff(range, from, to, MissingKeys.REFUSE);
   }
 
   /**
-   * Compares like {@link #diff(Scan, StorePoint, StorePoint)}, where a part of the past may be
+   * Compares like {@link #diff(VarveScan, StorePoint, StorePoint)}, where a part of the past may be
    * gone.
    */
   public Stream<KeyDifference> diff(
-      Scan range, StorePoint from, @Nullable StorePoint to, MissingKeys missing) {
+      VarveScan range, StorePoint from, @Nullable StorePoint to, MissingKeys missing) {
     return between(from, to).diff(range, missing == MissingKeys.SKIP);
   }
 
@@ -211,16 +249,16 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * Returns the keys of a range that differ between two states, like {@link #diff}, but without
    * transferring their values.
    */
-  public Stream<VarveKey> diffKeys(Scan range, StorePoint from, @Nullable StorePoint to) {
+  public Stream<VarveKey> diffKeys(VarveScan range, StorePoint from, @Nullable StorePoint to) {
     return diffKeys(range, from, to, MissingKeys.REFUSE);
   }
 
   /**
-   * Compares like {@link #diffKeys(Scan, StorePoint, StorePoint)}, where a part of the past may be
-   * gone.
+   * Compares like {@link #diffKeys(VarveScan, StorePoint, StorePoint)}, where a part of the past
+   * may be gone.
    */
   public Stream<VarveKey> diffKeys(
-      Scan range, StorePoint from, @Nullable StorePoint to, MissingKeys missing) {
+      VarveScan range, StorePoint from, @Nullable StorePoint to, MissingKeys missing) {
     return between(from, to).diffKeys(range, missing == MissingKeys.SKIP);
   }
 
@@ -233,7 +271,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   public CommitInfo commit(long revision) {
     return transport
         .send(Call.read(BASE + "/revisions/" + revision))
-        .read(ResponseJson::commitInfo);
+        .read(JsonBinding.to(CommitInfo.class));
   }
 
   /**
@@ -243,16 +281,16 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * <p>Keys that the caller may not read are omitted. The call fails with {@code REVISION_PRUNED}
    * if the history of one of the keys is gone.
    *
-   * @param range the keys of interest, such as {@link Scan#all}
+   * @param range the keys of interest, such as {@link VarveScan#all}
    * @throws VarveException with status 404 if no commit has this revision, or with status 410 if
    *     the keys of the commit have been pruned
    */
-  public Stream<KeyDifference> changes(long revision, Scan range) {
+  public Stream<KeyDifference> changes(long revision, VarveScan range) {
     return changes(revision, range, MissingKeys.REFUSE);
   }
 
-  /** Reads like {@link #changes(long, Scan)}, where a part of the past may be gone. */
-  public Stream<KeyDifference> changes(long revision, Scan range, MissingKeys missing) {
+  /** Reads like {@link #changes(long, VarveScan)}, where a part of the past may be gone. */
+  public Stream<KeyDifference> changes(long revision, VarveScan range, MissingKeys missing) {
     return newest.changes(revision, range, missing == MissingKeys.SKIP);
   }
 
@@ -268,12 +306,12 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * @param range the keys of interest. The stream fetches as many commits at a time as its page
    *     size says: 20 by default, and at most 1,000
    */
-  public Stream<LogEntry> log(Scan range) {
+  public Stream<LogEntry> log(VarveScan range) {
     return newest.log(range, false);
   }
 
   /** Lists commits like {@link #log}, which leaves out those that only extended expiries. */
-  public Stream<LogEntry> logWithRenewals(Scan range) {
+  public Stream<LogEntry> logWithRenewals(VarveScan range) {
     return newest.log(range, true);
   }
 
@@ -281,14 +319,14 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * Returns the revision up to which the {@link #log} of a range has gaps, and from which on all of
    * the range can be read. Returns 0 if nothing was pruned or erased.
    */
-  public long prunedTo(Scan range) {
+  public long prunedTo(VarveScan range) {
     return transport
         .send(Call.read(BASE + "/log" + RequestPaths.scan(range, "before=0")))
         .read(page -> page.path("prunedToRevision").asLong(0));
   }
 
   /** Returns the tags of a range. Sends no request. */
-  public VarveTags tags(Scan range) {
+  public VarveTags tags(VarveScan range) {
     return new VarveTags(transport, range);
   }
 
@@ -300,11 +338,13 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * @param to the end of the span; null for the present
    * @param buckets the number of periods, at most 1,000
    */
-  public Timeline timeline(
-      Scan range, @Nullable StorePoint from, @Nullable StorePoint to, int buckets) {
+  public VarveTimeline timeline(
+      VarveScan range, @Nullable StorePoint from, @Nullable StorePoint to, int buckets) {
     RequestPaths.Query query =
         RequestPaths.scan(range, null).add("from", from).add("to", to).add("buckets", buckets);
-    return transport.send(Call.read(BASE + "/timeline" + query)).read(ResponseJson::timeline);
+    return transport
+        .send(Call.read(BASE + "/timeline" + query))
+        .read(JsonBinding.to(VarveTimeline.class));
   }
 
   /**
@@ -315,7 +355,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    *     store, with status 410 if the target state has been pruned, or with status 413 if the
    *     revert exceeds the size limit of a transaction. In these cases nothing was written
    */
-  public RevertResult revert(Revert revert) {
+  public RevertResult revert(VarveRevert revert) {
     return transport.send(revertCall(revert, null)).read(ResponseJson::reverted);
   }
 
@@ -324,7 +364,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * revision}. Pass the revision of a dry run to make sure that the revert does exactly what the
    * dry run reported.
    */
-  public Conditional<RevertResult> revertIfUnchanged(Revert revert, long revision) {
+  public ConditionalResult<RevertResult> revertIfUnchanged(VarveRevert revert, long revision) {
     return conditionally(
         revertCall(revert, revision), response -> response.read(ResponseJson::reverted));
   }
@@ -333,7 +373,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * Creates the call for a revert. A dry run gets no call id, because storing its idempotency
    * record would require a commit.
    */
-  private Call revertCall(Revert revert, @Nullable Long ifUnchangedSince) {
+  private Call revertCall(VarveRevert revert, @Nullable Long ifUnchangedSince) {
     String target = BASE + "/revert";
     Call call = revert.dryRun() ? Call.of("POST", target, Call.Kind.SAFE) : write("POST", target);
     return call.json(RequestJson.of(revert, ifUnchangedSince));
@@ -364,13 +404,15 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /**
    * Atomically reads the JSON value of a key, applies {@code function} to the value, and writes the
-   * result back. The key keeps its expiry. The update runs in a {@linkplain
-   * #transact(TransactionWork) transaction}, so the function is called again after a conflict.
+   * result back. The key keeps its expiry, and the value keeps the fields that {@code type} does
+   * not know. The update runs in a {@linkplain #transact(TransactionWork) transaction}, so the
+   * function is called again after a conflict.
    *
    * @return the new value, or an empty result if the key does not exist, in which case nothing is
    *     written
-   * @throws VarveException with the code {@link Problem#JSON_MISMATCH} if the value is not valid
-   *     JSON for the given type
+   * @throws VarveException with the code {@link VarveProblem#JSON_MISMATCH} if the value is not
+   *     valid JSON for the given type, or if the function changes an element of a list that has
+   *     unknown fields
    */
   public <T> Optional<T> update(String key, Class<T> type, UnaryOperator<T> function) {
     return transact(transaction -> transaction.update(key, type, function));
@@ -386,12 +428,12 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   /** Writes a string to a key, but only if the key does not exist. */
-  public Conditional<PutResult> putIfAbsent(String key, String text) {
+  public ConditionalResult<PutResult> putIfAbsent(String key, String text) {
     return putIfAbsent(VarveKey.of(key), VarveValue.text(text));
   }
 
   /** Writes a value to a key, but only if the key does not exist. */
-  public Conditional<PutResult> putIfAbsent(VarveKey key, VarveValue value) {
+  public ConditionalResult<PutResult> putIfAbsent(VarveKey key, VarveValue value) {
     return conditionally(putCall(key, value).header("If-None-Match", "*"), VarveClient::putResult);
   }
 
@@ -399,7 +441,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * Writes a string to the key of {@code entry}, but only if the key has not changed since {@code
    * entry} was read.
    */
-  public Conditional<PutResult> replace(VarveEntry entry, String text) {
+  public ConditionalResult<PutResult> replace(VarveEntry entry, String text) {
     return replace(entry.key(), entry.etag(), VarveValue.text(text));
   }
 
@@ -407,7 +449,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * Writes a value to a key, but only if the key's current version has the entity tag {@code etag};
    * see {@link VarveEntry#etag}.
    */
-  public Conditional<PutResult> replace(VarveKey key, String etag, VarveValue value) {
+  public ConditionalResult<PutResult> replace(VarveKey key, String etag, VarveValue value) {
     return conditionally(putCall(key, value).header("If-Match", etag), VarveClient::putResult);
   }
 
@@ -425,7 +467,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * Deletes the key of {@code entry}, but only if the key has not changed since {@code entry} was
    * read.
    */
-  public Conditional<DeleteResult> deleteIf(VarveEntry entry) {
+  public ConditionalResult<DeleteResult> deleteIf(VarveEntry entry) {
     return deleteIf(entry.key(), entry.etag());
   }
 
@@ -433,7 +475,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * Deletes a key, but only if the key's current version has the entity tag {@code etag}; see
    * {@link VarveEntry#etag}.
    */
-  public Conditional<DeleteResult> deleteIf(VarveKey key, String etag) {
+  public ConditionalResult<DeleteResult> deleteIf(VarveKey key, String etag) {
     return conditionally(deleteCall(key).header("If-Match", etag), VarveClient::deleteResult);
   }
 
@@ -441,7 +483,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * Runs a conditional transaction in a single request. If the transaction conflicts with another
    * transaction, the server retries it automatically.
    */
-  public ConditionalTransactionResult run(ConditionalTransaction transaction) {
+  public ConditionalTransaction.Result run(ConditionalTransaction transaction) {
     Response response =
         transport.send(write("POST", BASE + "/txn").json(RequestJson.of(transaction)));
     return response.read(result -> ResponseJson.oneShot(result, response.storeId()));
@@ -469,13 +511,13 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /**
    * Atomically reads and deletes the first entries of a range, so that no other caller can receive
-   * the same entries. The method takes at most {@link Scan#pageSize()} entries, or one entry if no
-   * page size is set.
+   * the same entries. The method takes at most {@link VarveScan#pageSize()} entries, or one entry
+   * if no page size is set.
    *
    * @throws IllegalArgumentException if the range covers all keys, for example because its prefix
    *     is empty, or if the scan is reversed
    */
-  public List<VarveEntry> pop(Scan range) {
+  public List<VarveEntry> pop(VarveScan range) {
     Response response =
         transport.send(
             write("POST", BASE + "/pop").json(RequestJson.of(VarveOperation.pop(range))));
@@ -488,7 +530,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * @throws IllegalArgumentException if the range covers all keys. To delete every key, use {@link
    *     VarveOperation#deleteAll}
    */
-  public OperationResult.RangeDeleted deleteRange(Scan range) {
+  public OperationResult.RangeDeleted deleteRange(VarveScan range) {
     return run(ConditionalTransaction.of(VarveOperation.deleteRange(range)))
         .results()
         .deletedRange(0);
@@ -503,15 +545,14 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   public BatchResult batch(List<? extends VarveOperation.Write> writes) {
     return transport
         .send(write("POST", BASE + "/batch").json(RequestJson.of(writes)))
-        .read(ResponseJson::batch);
+        .read(JsonBinding.to(BatchResult.class));
   }
 
   /**
-   * Begins a transaction with the server's default options; see {@link
-   * #begin(ClientTransactionOptions)}.
+   * Begins a transaction with the server's default options; see {@link #begin(TransactionOptions)}.
    */
-  public ClientTransaction begin() {
-    return begin(ClientTransactionOptions.DEFAULT);
+  public VarveTransaction begin() {
+    return begin(TransactionOptions.DEFAULT);
   }
 
   /**
@@ -519,19 +560,19 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * the first read. The caller must close the transaction, which rolls it back unless it has been
    * committed.
    */
-  public ClientTransaction begin(ClientTransactionOptions options) {
+  public VarveTransaction begin(TransactionOptions options) {
     String label = options.readOnly() ? null : options.label();
-    return new ClientTransaction(
+    return new VarveTransaction(
         transport, options, label == null ? null : transport.contendedKeys().track(label));
   }
 
   /**
    * Runs {@code work} in a transaction with the server's default options; see {@link
-   * #transact(ClientTransactionOptions, TransactionWork)}.
+   * #transact(TransactionOptions, TransactionWork)}.
    */
   public <T extends @Nullable Object, E extends Exception> T transact(TransactionWork<T, E> work)
       throws E {
-    return transact(ClientTransactionOptions.DEFAULT, work);
+    return transact(TransactionOptions.DEFAULT, work);
   }
 
   /**
@@ -542,6 +583,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * side effects outside the transaction must be safe to repeat. If the work throws an exception,
    * the client rolls the transaction back and rethrows the exception.
    *
+   * @throws IllegalStateException if the work writes through this client instead of through the
+   *     transaction, because each retry would repeat that write
    * @throws UnknownOutcomeException if the client cannot tell whether the transaction was
    *     committed; in that case the work is not run again
    * @throws VarveException if the transaction still conflicts when {@link Builder#conflictRetry}
@@ -549,7 +592,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    *     when {@link Builder#retry} allows no more attempts. In both cases nothing was written
    */
   public <T extends @Nullable Object, E extends Exception> T transact(
-      ClientTransactionOptions options, TransactionWork<T, E> work) throws E {
+      TransactionOptions options, TransactionWork<T, E> work) throws E {
     if (!options.readOnly()) {
       transport.beforeWrite();
     }
@@ -593,17 +636,17 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /**
    * Prepares a watch, which streams the commits that change a range of keys. Set the start position
-   * and other options on the returned {@link Watch}, and then call {@link Watch#open}.
+   * and other options on the returned {@link VarveWatch}, and then call {@link VarveWatch#open}.
    */
-  public Watch watch(Scan range) {
-    return new Watch(transport, range);
+  public VarveWatch watch(VarveScan range) {
+    return new VarveWatch(transport, range);
   }
 
   /**
    * Creates an in-memory cache of a range of keys. The cache loads in the background, and then
    * stays up to date until you close it.
    */
-  public RangeCache cache(Scan range) {
+  public RangeCache cache(VarveScan range) {
     return watch(range).cache();
   }
 
@@ -637,14 +680,14 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    *     cannot be reached
    */
   public Map<String, LockStatus> locks(String prefix) {
-    return new CoordinationCalls(transport).byName("locks", "prefix", prefix, LockStatus::of);
+    return VarveLock.list(transport, prefix);
   }
 
   /**
    * Returns the queues that have a job or a dead letter, and otherwise behaves like {@link #locks}.
    */
   public Map<String, QueueStatus> queues(String prefix) {
-    return new CoordinationCalls(transport).byName("queues", "prefix", prefix, QueueStatus::of);
+    return VarveQueue.list(transport, prefix);
   }
 
   /**
@@ -652,7 +695,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * of that range, which leaves their jobs out. The result is empty if the server refuses the
    * request, as version 0.4.0 does.
    */
-  public List<String> queuesLeftOutOf(Scan range) {
+  public List<String> queuesLeftOutOf(VarveScan range) {
     return new CoordinationCalls(transport).firstQueuesIn(range);
   }
 
@@ -662,11 +705,6 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    */
   public VarveAdmin admin() {
     return new VarveAdmin(transport);
-  }
-
-  /** Returns who the server takes this client for, and what the client may do. */
-  public CallerInfo caller() {
-    return transport.send(Call.read("/v1/caller")).read(AdminJson::caller);
   }
 
   /** Returns the reports in which instances say which configuration they have. */
@@ -705,11 +743,12 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     return response.read(ResponseJson::deleted);
   }
 
-  private <T> Conditional<T> conditionally(Call call, Function<Response, T> result) {
-    Response response = transport.send(call.expecting(Problem.PRECONDITION_FAILED));
+  private <T> ConditionalResult<T> conditionally(Call call, Function<Response, T> result) {
+    Response response = transport.send(call.expecting(VarveProblem.PRECONDITION_FAILED));
     return response.isSuccess()
-        ? new Conditional.Applied<>(result.apply(response))
-        : new Conditional.Refused<>(response.header("ETag").map(EntityTag::strong).orElse(null));
+        ? new ConditionalResult.Applied<>(result.apply(response))
+        : new ConditionalResult.Refused<>(
+            response.header("ETag").map(EntityTag::strong).orElse(null));
   }
 
   /** Configures and builds a {@link VarveClient}. A builder is not thread-safe. */
@@ -760,7 +799,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     /**
      * Sets how long the client waits for more data in the response to {@link VarveClient#scanAll}.
      * The default is 1 minute. This timeout does not apply to watches, which use {@link
-     * Watch#progress} instead.
+     * VarveWatch#progress} instead.
      */
     public Builder idleTimeout(Duration timeout) {
       idleTimeout = positive("idleTimeout", timeout);
@@ -782,8 +821,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     /**
      * Sets a supplier for a token that may change over time. The supplier should be fast, because
      * the client calls it for every attempt, in the thread that makes the call. If the supplier
-     * provides no valid token, the call fails with the code {@link Problem#NO_TOKEN}, and nothing
-     * is sent. A supplier that cannot reach its issuer should throw an {@link
+     * provides no valid token, the call fails with the code {@link VarveProblem#NO_TOKEN}, and
+     * nothing is sent. A supplier that cannot reach its issuer should throw an {@link
      * java.io.UncheckedIOException}, after which calls and watches try again.
      */
     public Builder token(Supplier<String> source) {
@@ -845,9 +884,9 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     /**
      * Sets a supplier of additional headers for every request, such as the {@code traceparent} of
      * the current trace. The client calls the supplier for every attempt, in the thread that makes
-     * the call. If the supplier throws, the attempt fails with the code {@link Problem#NO_HEADERS},
-     * and the call is retried according to the retry policy. Headers that the client sets itself
-     * take precedence over the supplied headers.
+     * the call. If the supplier throws, the attempt fails with the code {@link
+     * VarveProblem#NO_HEADERS}, and the call is retried according to the retry policy. Headers that
+     * the client sets itself take precedence over the supplied headers.
      */
     public Builder headers(Supplier<Map<String, String>> supplier) {
       headers = supplier;

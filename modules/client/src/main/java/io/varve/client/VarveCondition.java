@@ -1,5 +1,7 @@
 package io.varve.client;
 
+import io.varve.client.lock.HeldLock;
+
 /**
  * A condition of a {@link ConditionalTransaction}. The transaction runs its success operations only
  * if all its conditions are true.
@@ -19,7 +21,7 @@ public sealed interface VarveCondition {
    * Returns a condition that compares the revision that last wrote the key with {@code revision}.
    * The condition is false if the key does not exist.
    */
-  static VarveCondition revision(String key, VarveComparison comparison, long revision) {
+  static VarveCondition revision(String key, Comparison comparison, long revision) {
     return new OfRevision(VarveKey.of(key), comparison, revision);
   }
 
@@ -28,7 +30,7 @@ public sealed interface VarveCondition {
    * text}. The condition is false if the key does not exist. To compare numbers, use {@link
    * #number} instead, because in a byte comparison "9" is greater than "100".
    */
-  static VarveCondition value(String key, VarveComparison comparison, String text) {
+  static VarveCondition value(String key, Comparison comparison, String text) {
     return new OfValue(VarveKey.of(key), comparison, VarveValue.text(text));
   }
 
@@ -37,7 +39,7 @@ public sealed interface VarveCondition {
    * with {@code number}. A key that does not exist counts as 0. If the value is not a decimal
    * integer, the transaction fails with the code {@code NOT_A_NUMBER}.
    */
-  static VarveCondition number(String key, VarveComparison comparison, long number) {
+  static VarveCondition number(String key, Comparison comparison, long number) {
     return new OfNumber(VarveKey.of(key), comparison, number);
   }
 
@@ -46,11 +48,11 @@ public sealed interface VarveCondition {
    * was read.
    */
   static VarveCondition unchanged(VarveEntry entry) {
-    return new OfRevision(entry.key(), VarveComparison.EQ, entry.revision());
+    return new OfRevision(entry.key(), Comparison.EQ, entry.revision());
   }
 
   /** Returns a condition that compares the number of keys in a range with {@code keys}. */
-  static VarveCondition count(Scan range, VarveComparison comparison, long keys) {
+  static VarveCondition count(VarveScan range, Comparison comparison, long keys) {
     return new OfCount(range, comparison, keys);
   }
 
@@ -58,7 +60,7 @@ public sealed interface VarveCondition {
    * Returns a condition that is true if no key in the range was written or deleted after {@code
    * revision}.
    */
-  static VarveCondition unchangedSince(Scan range, long revision) {
+  static VarveCondition unchangedSince(VarveScan range, long revision) {
     return new Unchanged(range, revision);
   }
 
@@ -66,23 +68,39 @@ public sealed interface VarveCondition {
   record Exists(VarveKey key, boolean exists) implements VarveCondition {}
 
   /** A condition on the revision that last wrote a key. */
-  record OfRevision(VarveKey key, VarveComparison comparison, long revision)
-      implements VarveCondition {}
+  record OfRevision(VarveKey key, Comparison comparison, long revision) implements VarveCondition {}
 
   /** A condition on the bytes of a key's value. The content type of the value is ignored. */
-  record OfValue(VarveKey key, VarveComparison comparison, VarveValue value)
-      implements VarveCondition {}
+  record OfValue(VarveKey key, Comparison comparison, VarveValue value) implements VarveCondition {}
 
   /** A condition on a key's value, which is read as a decimal integer. */
-  record OfNumber(VarveKey key, VarveComparison comparison, long number)
-      implements VarveCondition {}
+  record OfNumber(VarveKey key, Comparison comparison, long number) implements VarveCondition {}
 
   /** A condition on the number of keys in a range. */
-  record OfCount(Scan range, VarveComparison comparison, long keys) implements VarveCondition {}
+  record OfCount(VarveScan range, Comparison comparison, long keys) implements VarveCondition {}
 
   /** A condition that requires that no key in a range was written or deleted after a revision. */
-  record Unchanged(Scan range, long revision) implements VarveCondition {}
+  record Unchanged(VarveScan range, long revision) implements VarveCondition {}
 
   /** Checks that a lock is held with this token; see {@link HeldLock#fence()}. */
   record Fenced(String lock, long token) implements VarveCondition {}
+
+  /**
+   * The operator with which a {@link VarveCondition} compares a stored operand to a given operand.
+   * Values are compared as sequences of unsigned bytes.
+   */
+  enum Comparison {
+    /** The stored operand equals the given operand. */
+    EQ,
+    /** The stored operand differs from the given operand. */
+    NE,
+    /** The stored operand is less than the given operand. */
+    LT,
+    /** The stored operand is less than or equal to the given operand. */
+    LE,
+    /** The stored operand is greater than the given operand. */
+    GT,
+    /** The stored operand is greater than or equal to the given operand. */
+    GE
+  }
 }

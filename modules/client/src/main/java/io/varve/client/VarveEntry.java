@@ -1,5 +1,7 @@
 package io.varve.client;
 
+import io.varve.client.internal.EntityTag;
+
 /**
  * A key and its value, as read from a store.
  *

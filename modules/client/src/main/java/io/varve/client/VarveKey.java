@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.internal.Utf8;
 import java.util.Arrays;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
@@ -54,9 +55,9 @@ public final class VarveKey implements Comparable<VarveKey> {
     return text;
   }
 
-  /** Returns the internal array, which the caller must not modify. */
-  byte[] array() {
-    return bytes;
+  /** Returns the size of the key in bytes. */
+  public int length() {
+    return bytes.length;
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.varve.client;
 
+import io.varve.client.lock.HeldLock;
+import io.varve.client.queue.QueueJob;
+import io.varve.client.queue.VarveQueue;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +39,8 @@ public sealed interface VarveOperation {
     return new Delete(VarveKey.of(key));
   }
 
-  /** Returns an operation that reads at most {@link Scan#pageSize()} entries of a range. */
-  static ReadRange scan(Scan scan) {
+  /** Returns an operation that reads at most {@link VarveScan#pageSize()} entries of a range. */
+  static ReadRange scan(VarveScan scan) {
     return new ReadRange(scan);
   }
 
@@ -63,18 +66,18 @@ public sealed interface VarveOperation {
   }
 
   /** Returns an operation that counts the keys in a range. */
-  static Count count(Scan range) {
+  static Count count(VarveScan range) {
     return new Count(range);
   }
 
   /**
    * Returns an operation that reads and deletes the first entries of a range. The operation takes
-   * at most {@link Scan#pageSize()} entries, or one entry if no page size is set.
+   * at most {@link VarveScan#pageSize()} entries, or one entry if no page size is set.
    *
    * @throws IllegalArgumentException if the range covers all keys, for example because its prefix
    *     is empty, or if the scan is reversed
    */
-  static Pop pop(Scan range) {
+  static Pop pop(VarveScan range) {
     return new Pop(range);
   }
 
@@ -84,7 +87,7 @@ public sealed interface VarveOperation {
    * @throws IllegalArgumentException if the range covers all keys, for example because its prefix
    *     is empty. To delete every key, use {@link #deleteAll}
    */
-  static DeleteRange deleteRange(Scan range) {
+  static DeleteRange deleteRange(VarveScan range) {
     return new DeleteRange(range);
   }
 
@@ -120,7 +123,7 @@ public sealed interface VarveOperation {
    * An operation that reads the entries of a range. Its result is an {@link
    * OperationResult.Scanned}.
    */
-  record ReadRange(Scan scan) implements VarveOperation {}
+  record ReadRange(VarveScan scan) implements VarveOperation {}
 
   /**
    * An operation that adds {@code delta} to the number that is stored in a key. Its result is an
@@ -157,13 +160,13 @@ public sealed interface VarveOperation {
   /**
    * An operation that counts the keys in a range. Its result is an {@link OperationResult.Counted}.
    */
-  record Count(Scan range) implements VarveOperation {}
+  record Count(VarveScan range) implements VarveOperation {}
 
   /**
    * An operation that deletes all keys of a range or, if the range is null, every key in the store.
    * Its result is an {@link OperationResult.RangeDeleted}.
    */
-  record DeleteRange(@Nullable Scan range) implements VarveOperation {
+  record DeleteRange(@Nullable VarveScan range) implements VarveOperation {
     public DeleteRange {
       if (range != null && range.isAll()) {
         throw new IllegalArgumentException(
@@ -176,7 +179,7 @@ public sealed interface VarveOperation {
    * An operation that reads and deletes the first entries of a range. Its result is an {@link
    * OperationResult.Popped}.
    */
-  record Pop(Scan range) implements VarveOperation {
+  record Pop(VarveScan range) implements VarveOperation {
     public Pop {
       if (range.isAll()) {
         throw new IllegalArgumentException(
@@ -201,7 +204,7 @@ public sealed interface VarveOperation {
   record Enqueue(String queue, VarveValue value, Duration delay, @Nullable String deadLetter)
       implements VarveOperation {
     public Enqueue {
-      if (value.ttl() != null || value.expiresAt().isPresent()) {
+      if (value.ttl().isPresent() || value.expiresAt().isPresent()) {
         throw new IllegalArgumentException(
             "A job stays until it is acknowledged. Pass a value without an expiry.");
       }
@@ -209,13 +212,13 @@ public sealed interface VarveOperation {
   }
 
   /**
-   * Removes a claimed job, or fails with {@link Problem#JOB_LOST}; see {@link QueueJob}. The result
-   * is {@link OperationResult.Written}.
+   * Removes a claimed job, or fails with {@link VarveProblem#JOB_LOST}; see {@link QueueJob}. The
+   * result is {@link OperationResult.Written}.
    */
   record Acknowledge(String queue, String receipt) implements VarveOperation {}
 
   /**
-   * Requires a lock until the commit, or fails with {@link Problem#LOCK_LOST}; see {@link
+   * Requires a lock until the commit, or fails with {@link VarveProblem#LOCK_LOST}; see {@link
    * HeldLock}. The result is {@link OperationResult.Written}.
    */
   record Fence(String lock, long token) implements VarveOperation {}

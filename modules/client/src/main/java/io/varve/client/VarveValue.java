@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.internal.Utf8;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -52,14 +53,12 @@ public final class VarveValue {
 
   /** Returns a value that contains a copy of the given bytes, and has no content type. */
   public static VarveValue of(byte[] bytes) {
-    return wrap(bytes.clone(), null);
+    return of(bytes, null);
   }
 
-  /**
-   * Creates a value from an array that is not copied, and that the caller must not change any more.
-   */
-  static VarveValue wrap(byte[] bytes, @Nullable String contentType) {
-    return new VarveValue(bytes, contentType, null);
+  /** Returns a value that contains a copy of the given bytes. {@code contentType} may be null. */
+  public static VarveValue of(byte[] bytes, @Nullable String contentType) {
+    return new VarveValue(bytes.clone(), contentType, null);
   }
 
   /** Returns a copy of this value with the given content type, such as {@code image/png}. */
@@ -92,9 +91,9 @@ public final class VarveValue {
     return expires instanceof Instant time ? Optional.of(time) : Optional.empty();
   }
 
-  /** The duration given to {@link #expiringAfter}, or null. */
-  @Nullable Duration ttl() {
-    return expires instanceof Duration ttl ? ttl : null;
+  /** Returns the duration that was given to {@link #expiringAfter}, or an empty result. */
+  public Optional<Duration> ttl() {
+    return expires instanceof Duration ttl ? Optional.of(ttl) : Optional.empty();
   }
 
   /** Returns a copy of the bytes of the value. */
@@ -136,16 +135,6 @@ public final class VarveValue {
       throw new IllegalStateException("The value is not UTF-8; use bytes().");
     }
     return text;
-  }
-
-  /** Returns the internal array, which the caller must not modify. */
-  byte[] array() {
-    return bytes;
-  }
-
-  /** Whether a content type was declared. */
-  boolean hasContentType() {
-    return contentType != null;
   }
 
   /**

@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
+import io.varve.client.bulk.BulkChunk;
+import io.varve.client.bulk.BulkLoadException;
+import io.varve.client.bulk.BulkResult;
+import io.varve.client.internal.BulkLoader;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -13,20 +13,20 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** An HTTP proxy for one server, which is the JVM's default for that server until it is closed. */
-final class ForwardProxy extends ProxySelector implements AutoCloseable {
+public final class ForwardProxy extends ProxySelector implements AutoCloseable {
   private final ProxySelector before = ProxySelector.getDefault();
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final List<String> firstLines = new CopyOnWriteArrayList<>();
   private final URI target;
 
-  ForwardProxy(URI target) throws IOException {
+  public ForwardProxy(URI target) throws IOException {
     this.target = target;
     Thread.startVirtualThread(this::accept);
     ProxySelector.setDefault(this);
   }
 
   /** The request line with which each connection began. */
-  List<String> firstLines() {
+  public List<String> firstLines() {
     return firstLines;
   }
 

@@ -1,23 +1,24 @@
 package io.varve.client;
 
+import io.varve.client.internal.ClientRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Time that passes only by waiting, no chance, and names that count up. For one thread. */
-final class ManualClientRuntime {
+public final class ManualClientRuntime {
   private final List<Duration> pauses = new ArrayList<>();
   private long nanos;
   private double chance;
   private int names;
 
-  ClientRuntime runtime() {
+  public ClientRuntime runtime() {
     return new ClientRuntime(
         this::sleep, () -> nanos, () -> chance, () -> "name" + ++names, Runnable::run);
   }
 
   /** Lets time pass. */
-  void pass(Duration duration) {
+  public void pass(Duration duration) {
     nanos += duration.toNanos();
   }
 
@@ -29,12 +30,12 @@ final class ManualClientRuntime {
     nanos += pause.toNanos();
   }
 
-  void chance(double next) {
+  public void chance(double next) {
     chance = next;
   }
 
   /** How long it was waited, time for time, in ms. */
-  List<Long> pausesMs() {
+  public List<Long> pausesMs() {
     return pauses.stream().map(Duration::toMillis).toList();
   }
 }

@@ -11,22 +11,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A listening socket, whose connections a test accepts and serves byte by byte. */
-final class RawServer implements AutoCloseable {
+public final class RawServer implements AutoCloseable {
   /** The timeout of a test cannot interrupt a socket. */
   private static final int TIMEOUT_MS = 30_000;
 
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final List<Socket> accepted = new ArrayList<>();
 
-  RawServer() throws IOException {
+  public RawServer() throws IOException {
     listener.setSoTimeout(TIMEOUT_MS);
   }
 
-  URI uri() {
+  public URI uri() {
     return URI.create("http://127.0.0.1:" + listener.getLocalPort());
   }
 
-  Socket accept() throws IOException {
+  public Socket accept() throws IOException {
     Socket connection = listener.accept();
     connection.setSoTimeout(TIMEOUT_MS);
     accepted.add(connection);
@@ -34,7 +34,7 @@ final class RawServer implements AutoCloseable {
   }
 
   /** Reads a request up to its body. */
-  static String readHead(Socket connection) throws IOException {
+  public static String readHead(Socket connection) throws IOException {
     var head = new StringBuilder();
     while (head.indexOf("\r\n\r\n") < 0) {
       int next = connection.getInputStream().read();
@@ -47,7 +47,7 @@ final class RawServer implements AutoCloseable {
   }
 
   /** Sends a response; {@code headers} are lines without their ends. */
-  static void respond(Socket connection, int status, byte[] body, String... headers)
+  public static void respond(Socket connection, int status, byte[] body, String... headers)
       throws IOException {
     var head =
         new StringBuilder("HTTP/1.1 " + status + " \r\nVarve-Store-Id: 00000000000000aa\r\n");
@@ -59,7 +59,7 @@ final class RawServer implements AutoCloseable {
     connection.getOutputStream().write(body);
   }
 
-  static void respond(Socket connection, int status, String body, String... headers)
+  public static void respond(Socket connection, int status, String body, String... headers)
       throws IOException {
     respond(connection, status, body.getBytes(StandardCharsets.UTF_8), headers);
   }

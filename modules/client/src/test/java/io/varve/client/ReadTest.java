@@ -3,6 +3,8 @@ package io.varve.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.client.history.KeyHistory;
+import io.varve.client.history.KeyVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
@@ -64,9 +66,9 @@ final class ReadTest {
         .json(200, "{'revision':10,'deleted':true}");
     assertThat(client.putIfAbsent("k", "v").toOptional().map(PutResult::revision)).contains(7L);
     VarveEntry entry = entry("k", "v", 7);
-    Conditional<PutResult> replaced = client.replace(entry, "w");
+    ConditionalResult<PutResult> replaced = client.replace(entry, "w");
     assertThat(replaced.applied()).isFalse();
-    assertThat(replaced).isEqualTo(new Conditional.Refused<PutResult>("\"s-9\""));
+    assertThat(replaced).isEqualTo(new ConditionalResult.Refused<PutResult>("\"s-9\""));
     assertThat(client.deleteIf(entry).toOptional()).isEmpty();
     assertThat(client.deleteIf(VarveKey.of("k"), "\"s-9\"").applied()).isTrue();
     assertThat(server.requests().get(0).header("If-None-Match")).contains("*");
@@ -84,7 +86,7 @@ final class ReadTest {
                 + "'revision':2}],'nextPageToken':'t1'}")
         .json(200, "{'revision':9,'entries':[],'nextPageToken':'t2'}")
         .json(200, "{'revision':9,'entries':[{'key':'c','value':'3','revision':3}]}");
-    Iterator<VarveEntry> entries = client.scan(Scan.prefix("p").pageSize(2)).iterator();
+    Iterator<VarveEntry> entries = client.scan(VarveScan.prefix("p").pageSize(2)).iterator();
     assertThat(server.asked()).isEmpty();
     assertThat(entries.next()).isEqualTo(entry("a", "1", 1));
     assertThat(entries.next())
@@ -108,7 +110,7 @@ final class ReadTest {
   void limitedStream_fetchesNoFurtherPage() {
     server.json(
         200, "{'entries':[{'key':'a','revision':1},{'key':'b','revision':1}],'nextPageToken':'t'}");
-    assertThat(client.keys(Scan.all().reversed()).limit(2))
+    assertThat(client.keys(VarveScan.all().reversed()).limit(2))
         .containsExactly(VarveKey.of("a"), VarveKey.of("b"));
     assertThat(server.asked()).containsExactly("GET /v1/entries?reverse=true&keysOnly=true");
   }
@@ -119,7 +121,7 @@ final class ReadTest {
         "{'key':'a','value':'x','revision':1}",
         "{'key':'b','value':'y\\nz','revision':2}",
         "{'done':true,'entries':2}");
-    try (Stream<VarveEntry> entries = client.scanAll(Scan.all())) {
+    try (Stream<VarveEntry> entries = client.scanAll(VarveScan.all())) {
       assertThat(entries).containsExactly(entry("a", "x", 1), entry("b", "y\nz", 2));
     }
     assertThat(server.requests().getFirst().header("Accept")).contains("application/x-ndjson");
@@ -136,7 +138,7 @@ final class ReadTest {
             new String[] {entry, "{'key':'b','val"},
             new String[] {entry, "{'done':true,'entries':2}"})) {
       server.lines(lines);
-      try (Stream<VarveEntry> entries = client.scanAll(Scan.all())) {
+      try (Stream<VarveEntry> entries = client.scanAll(VarveScan.all())) {
         assertThatThrownBy(entries::toList)
             .hasMessageStartingWith("NO_RESPONSE: The response to GET /v1/entries is incomplete");
       }
@@ -146,7 +148,8 @@ final class ReadTest {
   @Test
   void scanAll_refused_isAProblem() {
     server.problem(410, "REVISION_PRUNED", "");
-    assertThatThrownBy(() -> client.scanAll(Scan.all())).hasMessageContaining("REVISION_PRUNED");
+    assertThatThrownBy(() -> client.scanAll(VarveScan.all()))
+        .hasMessageContaining("REVISION_PRUNED");
   }
 
   @Test
@@ -154,7 +157,7 @@ final class ReadTest {
     server.lines(
         "{'key':'a','value':'x','revision':1}",
         "{'status':503,'code':'SHUTTING_DOWN','detail':'Bye.'}");
-    try (Stream<VarveEntry> entries = client.scanAll(Scan.all())) {
+    try (Stream<VarveEntry> entries = client.scanAll(VarveScan.all())) {
       Iterator<VarveEntry> iterator = entries.iterator();
       assertThat(iterator.next()).isEqualTo(entry("a", "x", 1));
       assertThatThrownBy(iterator::hasNext).hasMessage("503 SHUTTING_DOWN: Bye.");
@@ -174,7 +177,7 @@ final class ReadTest {
           exchange.getResponseBody().flush();
           exchange.close();
         });
-    try (Stream<VarveEntry> entries = client.scanAll(Scan.all())) {
+    try (Stream<VarveEntry> entries = client.scanAll(VarveScan.all())) {
       Iterator<VarveEntry> iterator = entries.iterator();
       assertThat(iterator.next().key()).isEqualTo(VarveKey.of("a"));
       assertThatThrownBy(iterator::hasNext)
@@ -189,7 +192,7 @@ final class ReadTest {
   void scanAll_whoseServerVanishes_saysWhatToDo() {
     server.stream("{'key':'a','value':'x','revision':1}");
     try (VarveClient impatient = impatientClient();
-        Stream<VarveEntry> entries = impatient.scanAll(Scan.all())) {
+        Stream<VarveEntry> entries = impatient.scanAll(VarveScan.all())) {
       Iterator<VarveEntry> iterator = entries.iterator();
       assertThat(iterator.next()).isEqualTo(entry("a", "x", 1));
       assertThatThrownBy(iterator::hasNext)
@@ -208,7 +211,8 @@ final class ReadTest {
           exchange.getResponseBody().flush();
         });
     try (VarveClient impatient = impatientClient()) {
-      assertThatThrownBy(() -> impatient.scanAll(Scan.all())).hasMessageContaining("NO_RESPONSE");
+      assertThatThrownBy(() -> impatient.scanAll(VarveScan.all()))
+          .hasMessageContaining("NO_RESPONSE");
     }
   }
 
@@ -231,8 +235,8 @@ final class ReadTest {
     assertThat(history.more()).isTrue();
     assertThat(history.versions())
         .containsExactly(
-            new VarveVersion(8, null, Instant.parse("2026-01-01T00:00:00Z"), null, null),
-            new VarveVersion(
+            new KeyVersion(8, null, Instant.parse("2026-01-01T00:00:00Z"), null, null),
+            new KeyVersion(
                 7,
                 VarveValue.text("v").as(VarveValue.OCTET_STREAM),
                 Instant.parse("2025-01-01T00:00:00Z"),
@@ -252,7 +256,7 @@ final class ReadTest {
             + "{'put':{'revision':10}},{'delete':{'deleted':true}},"
             + "{'scan':{'entries':[{'key':'b','value':'2','revision':4}],'more':true}},"
             + "{'add':{'value':5}}]}");
-    ConditionalTransactionResult result =
+    ConditionalTransaction.Result result =
         client.run(ConditionalTransaction.of(VarveOperation.get("a")));
     assertThat(result.succeeded()).isTrue();
     assertThat(result.revision()).isEqualTo(10);

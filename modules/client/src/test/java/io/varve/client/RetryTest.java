@@ -301,7 +301,7 @@ final class RetryTest {
   void writeWhoseRefusalWasLost_isTriedUnderTheNextNumber() {
     server.lose().problem(410, "CALL_FINISHED", "").problem(412, "PRECONDITION_FAILED", "");
 
-    assertThat(client.putIfAbsent("k", "v")).isInstanceOf(Conditional.Refused.class);
+    assertThat(client.putIfAbsent("k", "v")).isInstanceOf(ConditionalResult.Refused.class);
 
     assertThat(server.callIds()).containsExactly("c1.0.1", "c1.0.1", "c1.0.2");
   }
@@ -417,7 +417,7 @@ final class RetryTest {
           .json(201, "{'id':'t1','snapshotRevision':5,'expiresAt':'2026-12-18T12:00:00Z'}")
           .lose();
       server.fenced().json(200, WRITTEN).fenced().problem(404, "TRANSACTION_NOT_FOUND", "");
-      try (ClientTransaction transaction = hasty.begin()) {
+      try (VarveTransaction transaction = hasty.begin()) {
         transaction.put("old", "v");
         assertThatThrownBy(transaction::commit).isInstanceOf(UnknownOutcomeException.class);
         hasty.put("k", "v");

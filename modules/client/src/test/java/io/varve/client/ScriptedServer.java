@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * A server that responds as it is told, in turn, and notes what it was asked. It plays a network
  * and a server that misbehave; it stores nothing.
  */
-final class ScriptedServer implements AutoCloseable {
+public final class ScriptedServer implements AutoCloseable {
   private static final String STORE = "00000000000000aa";
 
   private final HttpServer server;
@@ -43,13 +43,13 @@ final class ScriptedServer implements AutoCloseable {
   private volatile @Nullable String report;
 
   /** What it does with a request whose body is not read yet. */
-  interface Step {
+  public interface Step {
     void respond(HttpExchange exchange) throws IOException;
   }
 
   /** What it was asked. */
-  record Request(String method, String target, List<List<String>> headers, String body) {
-    Optional<String> header(String name) {
+  public record Request(String method, String target, List<List<String>> headers, String body) {
+    public Optional<String> header(String name) {
       return headers.stream()
           .filter(header -> header.getFirst().equalsIgnoreCase(name))
           .map(List::getLast)
@@ -61,7 +61,7 @@ final class ScriptedServer implements AutoCloseable {
     }
   }
 
-  ScriptedServer() {
+  public ScriptedServer() {
     this(plain());
   }
 
@@ -99,7 +99,7 @@ final class ScriptedServer implements AutoCloseable {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   }
 
-  URI uri() {
+  public URI uri() {
     String scheme = server instanceof HttpsServer ? "https" : "http";
     return URI.create(scheme + "://127.0.0.1:" + server.getAddress().getPort());
   }
@@ -137,7 +137,7 @@ final class ScriptedServer implements AutoCloseable {
     step.respond(exchange);
   }
 
-  void note(HttpExchange exchange, String body) {
+  public void note(HttpExchange exchange, String body) {
     requests.add(
         new Request(
             exchange.getRequestMethod(),
@@ -166,7 +166,7 @@ final class ScriptedServer implements AutoCloseable {
   }
 
   /** Next: whatever {@code step} does. */
-  ScriptedServer then(Step step) {
+  public ScriptedServer then(Step step) {
     script.add(step);
     return this;
   }
@@ -180,23 +180,23 @@ final class ScriptedServer implements AutoCloseable {
   }
 
   /** Next: this JSON, with single quotes for double ones. */
-  ScriptedServer json(int status, String json, String... headers) {
+  public ScriptedServer json(int status, String json, String... headers) {
     return thenSend(status, "application/json", json.replace('\'', '"'), headers);
   }
 
   /** Next: these lines of JSON, with single quotes for double ones. */
-  ScriptedServer lines(String... lines) {
+  public ScriptedServer lines(String... lines) {
     String body = String.join("\n", lines).replace('\'', '"') + "\n";
     return thenSend(200, "application/x-ndjson", body);
   }
 
   /** Next: these bytes, as they are stored. */
-  ScriptedServer raw(String type, String body, String... headers) {
+  public ScriptedServer raw(String type, String body, String... headers) {
     return thenSend(200, type, body, headers);
   }
 
   /** Next: a problem; {@code members} are more of its members, each with a comma before it. */
-  ScriptedServer problem(int status, String code, String members, String... headers) {
+  public ScriptedServer problem(int status, String code, String members, String... headers) {
     String body =
         "{'status':"
             + status
@@ -210,12 +210,12 @@ final class ScriptedServer implements AutoCloseable {
   }
 
   /** Next: begins a stream with these lines of JSON, and leaves it open. */
-  ScriptedServer stream(String... lines) {
+  public ScriptedServer stream(String... lines) {
     return then(exchange -> begin(exchange, String.join("\n", lines) + '\n'));
   }
 
   /** Next: begins a stream with this text, and lets the connection break after it. */
-  ScriptedServer brokenStream(String text) {
+  public ScriptedServer brokenStream(String text) {
     return then(
         exchange -> {
           begin(exchange, text);
@@ -235,7 +235,7 @@ final class ScriptedServer implements AutoCloseable {
   }
 
   /** Next: takes the request, and lets the connection break before it responds. */
-  ScriptedServer lose() {
+  public ScriptedServer lose() {
     return then(
         exchange -> {
           note(exchange, new String(exchange.getRequestBody().readAllBytes(), UTF_8));
@@ -247,18 +247,18 @@ final class ScriptedServer implements AutoCloseable {
    * From now on: what it tells of its cluster, with single quotes for double ones. Before, it is in
    * no cluster. The script and the noted requests are without it.
    */
-  void cluster(String json) {
+  public void cluster(String json) {
     cluster = json.replace('\'', '"');
   }
 
   /** From now on: names itself in each response, as a node of a cluster does. */
-  ScriptedServer named(String id) {
+  public ScriptedServer named(String id) {
     nodeId = id;
     return this;
   }
 
   /** From now on: tells probes that it leads, and that the member {@code id} is silent. */
-  void reportSilent(String id) {
+  public void reportSilent(String id) {
     report =
         "{'leader':'%s','members':[{'id':'%s','silentMs':1000}]}"
             .formatted(nodeId, id)
@@ -271,21 +271,21 @@ final class ScriptedServer implements AutoCloseable {
   }
 
   /** How often it was asked for its cluster. */
-  int clusterQuestions() {
+  public int clusterQuestions() {
     return clusterQuestions.get();
   }
 
-  List<Request> requests() {
+  public List<Request> requests() {
     return List.copyOf(requests);
   }
 
   /** What was asked for, in turn. */
-  List<String> asked() {
+  public List<String> asked() {
     return requests.stream().map(Request::line).toList();
   }
 
   /** The call ids of all requests, in turn; "" where there was none. Client ids count from c1. */
-  List<String> callIds() {
+  public List<String> callIds() {
     return requests.stream().map(request -> request.header("Varve-Call-Id").orElse("")).toList();
   }
 

@@ -15,9 +15,9 @@ final class SealedTypesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "io.varve.client.VarveOperation, RequestJson.java, ObjectNode operation(",
-    "io.varve.client.VarveCondition, RequestJson.java, ObjectNode condition(",
-    "io.varve.client.WatchEvent, RangeCache.java, void follow(",
+    "io.varve.client.VarveOperation, internal/RequestJson.java, ObjectNode operation(",
+    "io.varve.client.VarveCondition, internal/RequestJson.java, ObjectNode condition(",
+    "io.varve.client.watch.WatchEvent, watch/RangeCache.java, void follow(",
     "io.varve.client.CommitOutcome, TransactionRunner.java, VarveException commit("
   })
   void instanceofChain_hasEveryCase(Class<?> sealed, String file, String method)

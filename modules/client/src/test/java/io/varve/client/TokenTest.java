@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.varve.client.bulk.BulkLoadException;
+import io.varve.client.internal.ClientSettings;
+import io.varve.client.internal.http.BearerToken;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

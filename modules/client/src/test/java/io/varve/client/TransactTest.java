@@ -3,6 +3,7 @@ package io.varve.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.client.internal.http.Call;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -41,7 +42,11 @@ final class TransactTest {
   }
 
   private String transact() {
-    return client.transact(_ -> "run " + runs.incrementAndGet());
+    return client.transact(
+        transaction -> {
+          transaction.put("k", "buffered");
+          return "run " + runs.incrementAndGet();
+        });
   }
 
   /** Writes in a request of its own, after that which begins the transaction. */
@@ -98,7 +103,8 @@ final class TransactTest {
               ",'conflicts':[{'key':'k','kind':'READ_WRITE','snapshotRevision':9,'conflictRevision':10}]");
     }
     TransactionWork<Integer, RuntimeException> work =
-        _ -> {
+        transaction -> {
+          transaction.put("k", "buffered");
           time.pass(Duration.ofSeconds(2));
           return runs.incrementAndGet();
         };

@@ -12,7 +12,7 @@ import io.varve.cluster.control.NodeView;
 import io.varve.cluster.control.Outcome;
 import io.varve.cluster.model.MemberState;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;

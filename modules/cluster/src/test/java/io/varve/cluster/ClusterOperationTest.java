@@ -13,7 +13,7 @@ import io.varve.cluster.proto.PeerCall;
 import io.varve.cluster.replica.RaftLogTrimmer;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.cluster.status.FailoverCheck;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.testing.FreePorts;
 import io.varve.testing.LogLines;

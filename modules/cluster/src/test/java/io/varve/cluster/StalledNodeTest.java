@@ -8,7 +8,7 @@ import io.varve.cluster.TestCluster.Node;
 import io.varve.cluster.model.MemberState;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.model.Revision;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.varve.backpressure;
 
 import io.varve.log.WriteSet;
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.ownership.OwnedRange;
 import java.time.Duration;
 import java.util.ArrayList;

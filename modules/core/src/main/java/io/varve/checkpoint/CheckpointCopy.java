@@ -1,9 +1,9 @@
 package io.varve.checkpoint;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.schema.StoreFormat;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.varve.checkpoint;
 
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.Erasure;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.varve.commit;
 
 import io.varve.model.PathRedactor;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.status.StoreState;
 
 /** The state of a store, which decides whether reads and writes are allowed. Thread-safe. */

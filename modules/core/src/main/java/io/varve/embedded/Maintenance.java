@@ -78,7 +78,7 @@ final class Maintenance {
     signal.connect(flushes, flush);
     repeat(flushes, options.maintenanceInterval, flush::runIfDue);
     repeat(prunes, options.maintenanceInterval, pruneThenCompact);
-    repeat(expiries, ExpiryJob.INTERVAL, runner(new ExpiryJob(stores))::runIfDue);
+    repeat(expiries, ExpiryJob.INTERVAL, runner(new ExpiryJob(stores, null))::runIfDue);
     repeat(monitors, WriteMonitor.INTERVAL, monitorRunner::runIfDue);
   }
 

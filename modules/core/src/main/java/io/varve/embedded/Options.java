@@ -1,6 +1,6 @@
 package io.varve.embedded;
 
-import io.varve.model.Durability;
+import io.varve.model.api.Durability;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import java.time.Duration;

@@ -18,8 +18,8 @@ public record Range(@Nullable Bytes start, @Nullable Bytes end) {
   /**
    * Creates a range.
    *
-   * @throws io.varve.model.StoreException with {@code MALFORMED_REQUEST} if a bound has zero bytes,
-   *     or if {@code start} is greater than {@code end}
+   * @throws io.varve.model.api.StoreException with {@code MALFORMED_REQUEST} if a bound has zero
+   *     bytes, or if {@code start} is greater than {@code end}
    */
   public Range {
     var _ = toKeyRange(start, end);

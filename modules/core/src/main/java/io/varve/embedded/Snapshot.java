@@ -10,7 +10,7 @@ import java.util.Optional;
  * receives it. After that function has returned, every method of the snapshot throws {@link
  * IllegalStateException}. A snapshot is not thread-safe, so only one thread at a time may use it.
  *
- * <p>A read throws a {@link io.varve.model.StoreException} with {@code REVISION_PRUNED} if the
+ * <p>A read throws a {@link io.varve.model.api.StoreException} with {@code REVISION_PRUNED} if the
  * history of the requested keys no longer reaches back to the revision of the snapshot.
  */
 public sealed class Snapshot permits Transaction {

@@ -9,7 +9,7 @@ import java.time.InstantSource;
  * transaction see the earlier writes of the same transaction. Like a {@link Snapshot}, a
  * transaction is valid only inside the function that receives it, and is not thread-safe.
  *
- * <p>A method throws a {@link io.varve.model.StoreException} if it would exceed one of these
+ * <p>A method throws a {@link io.varve.model.api.StoreException} if it would exceed one of these
  * limits:
  *
  * <ul>

@@ -8,15 +8,16 @@ import io.varve.checkpoint.CheckpointSettings;
 import io.varve.clock.StoreClock;
 import io.varve.jobs.FlushSignal;
 import io.varve.jobs.JobListener;
-import io.varve.model.ErrorCode;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.store.DataDirectory;
 import io.varve.store.RocksDbCheckpointEngine;
+import io.varve.store.ServerOnlyFile;
 import io.varve.store.StoreManager;
 import io.varve.store.StoreOpener;
 import io.varve.txn.Executed;
@@ -31,9 +32,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
@@ -91,6 +94,9 @@ public final class Varve implements AutoCloseable {
   /** Operations on checkpoints hold the read lock, and {@link #close} holds the write lock. */
   private final ReadWriteLock directoryLock = new ReentrantReadWriteLock();
 
+  /** The threads that are in {@link #execute}, whose function may be called again. */
+  private final Set<Thread> executing = ConcurrentHashMap.newKeySet();
+
   private volatile boolean isClosed;
 
   /**
@@ -112,6 +118,7 @@ public final class Varve implements AutoCloseable {
     try (RocksDbLock _ = RocksDbLock.take(opener.engine().directory())) {
       DataDirectory.requireKnownFormat(directory);
       requireStandalone(directory);
+      ServerOnlyFile.requireAbsent(directory);
       checkpoints.clearUnfinished();
     }
     maintenance = new Maintenance(jobs);
@@ -139,9 +146,6 @@ public final class Varve implements AutoCloseable {
    * <p>If commits that were already on disk are damaged or missing, the store opens read-only. Each
    * write then throws {@code STORE_UNAVAILABLE}, with a message that gives the remedy.
    *
-   * <p>This method does not read the settings of a server. In a server's directory, do not write or
-   * revert the keys of the etcd API or of a chain, because the library does not protect those keys.
-   *
    * @param directory the data directory of the store
    * @param options the options, for example {@link Options#defaults()}
    * @return the open store, which the caller must close
@@ -149,7 +153,8 @@ public final class Varve implements AutoCloseable {
    *     another process; with {@code NOT_A_VARVE_STORE} if the directory contains something other
    *     than a store; with {@code UNKNOWN_FORMAT} if this version of Varve cannot read the format
    *     of the store; with {@code DATA_DIRECTORY_NOT_WRITABLE} if the directory cannot be written;
-   *     or with {@code STORE_UNAVAILABLE} if the directory belongs to a node of a cluster
+   *     or with {@code STORE_UNAVAILABLE} if the directory belongs to a node of a cluster, or to a
+   *     server with the etcd API, a chain or a continuous backup
    */
   public static Varve open(Path directory, Options options) {
     var clock = new StoreClock(InstantSource.system(), System::nanoTime);
@@ -206,10 +211,12 @@ public final class Varve implements AutoCloseable {
    *     {@code DISK_FULL} if the disk is nearly full or the store has reached its size limit; with
    *     {@code WRITE_STALL} if commits arrive faster than the store can write them to its files; or
    *     with {@code TRANSACTION_EXPIRED} if {@code work} takes longer than five minutes
+   * @throws IllegalStateException if {@code work} writes, reverts or restores through this store
+   *     instead of through its transaction, because each attempt would repeat that change
    */
   public <T extends @Nullable Object> Committed<T> execute(Function<Transaction, T> work) {
     Executed<Committed<T>> done =
-        call(
+        change(
             () ->
                 stores
                     .transactions()
@@ -340,8 +347,7 @@ public final class Varve implements AutoCloseable {
   /**
    * Sets the keys in {@code range} back to their state at {@code revision}, in one new commit.
    * Because the history is kept, the revert can itself be reverted. The revert does not bring back
-   * keys that have expired since the revision. The revert also does not change the keys in which
-   * the Java client stores its locks and its claims of queued jobs.
+   * keys that have expired since the revision.
    *
    * @param range the keys to revert
    * @param revision the revision whose state the keys get
@@ -374,7 +380,7 @@ public final class Varve implements AutoCloseable {
 
   private Committed<Long> revert(RevertRequest request) {
     Executed<Long> done =
-        call(
+        change(
             () ->
                 stores
                     .transactions()
@@ -429,7 +435,21 @@ public final class Varve implements AutoCloseable {
    *     three cases the store is unchanged.
    */
   public void restoreCheckpoint(String id) {
-    var _ = inDirectory(() -> checkpoints.restore(id, () -> {}, stores::whileClosed));
+    var _ = change(() -> inDirectory(() -> checkpoints.restore(id, () -> {}, stores::whileClosed)));
+  }
+
+  private <T> T change(Supplier<T> work) {
+    if (!executing.add(Thread.currentThread())) {
+      throw new IllegalStateException(
+          "This change would commit inside the function of another transaction, and again with each"
+              + " retry of that function. Write through the transaction that the function receives,"
+              + " or after it has committed.");
+    }
+    try {
+      return call(work);
+    } finally {
+      executing.remove(Thread.currentThread());
+    }
   }
 
   /**

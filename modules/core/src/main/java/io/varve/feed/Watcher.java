@@ -2,9 +2,9 @@ package io.varve.feed;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.log.Commit;
-import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.LogPins;
 import java.time.Duration;

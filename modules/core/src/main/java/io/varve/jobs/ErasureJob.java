@@ -2,7 +2,7 @@ package io.varve.jobs;
 
 import io.varve.checkpoint.LocalCopies;
 import io.varve.model.KeyRange;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.Erasure;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.Eraser;

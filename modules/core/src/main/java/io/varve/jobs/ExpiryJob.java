@@ -1,12 +1,14 @@
 package io.varve.jobs;
 
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.store.StoreManager;
 import io.varve.store.StoreSession;
 import io.varve.txn.ExpiredKeyDeleter;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ends whatever has expired: transactions, snapshots of paged scans, idempotency records, holds,
@@ -22,10 +24,21 @@ public final class ExpiryJob implements Job<Integer> {
    */
   private static final int MAX_ROUNDS = 10;
 
-  private final StoreManager sessions;
+  /** A run gives a drop of idempotency records about a second. */
+  private static final int DROP_STEPS = 50;
 
-  public ExpiryJob(StoreManager sessions) {
+  private final StoreManager sessions;
+  private final @Nullable Predicate<byte[]> mayDrop;
+
+  /**
+   * Creates the job.
+   *
+   * @param mayDrop tells by its content whether an order to drop idempotency records covers a
+   *     record; null if the job follows no such order
+   */
+  public ExpiryJob(StoreManager sessions, @Nullable Predicate<byte[]> mayDrop) {
     this.sessions = sessions;
+    this.mayDrop = mayDrop;
   }
 
   @Override
@@ -63,6 +76,9 @@ public final class ExpiryJob implements Job<Integer> {
     failure = failure == null ? keys.failure() : failure;
     if (failure != null) {
       throw failure;
+    }
+    if (mayDrop != null) {
+      var _ = now.store().expiries().continueDrop(mayDrop, DROP_STEPS);
     }
     return ended;
   }

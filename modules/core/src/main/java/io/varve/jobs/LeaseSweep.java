@@ -1,7 +1,7 @@
 package io.varve.jobs;
 
-import io.varve.model.ErrorCode;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.store.StoreManager;
 import io.varve.txn.coordination.Coordinator;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.varve.jobs;
 
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.gc.PruneResult;
 import java.util.concurrent.Executor;

@@ -2,9 +2,9 @@ package io.varve.jobs;
 
 import static java.util.stream.Collectors.toSet;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.ScrubTask;

@@ -1,7 +1,7 @@
 package io.varve.jobs;
 
 import io.varve.backpressure.WriteMonitorStats;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.gc.PruneResult;
 import java.util.concurrent.Executor;

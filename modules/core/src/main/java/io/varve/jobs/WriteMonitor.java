@@ -7,7 +7,7 @@ import io.varve.backpressure.WriteMonitorStats;
 import io.varve.backpressure.WriteRules;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.status.StorageStats;
 import io.varve.model.status.StoreStatus;
 import io.varve.mvcc.MvccStore;

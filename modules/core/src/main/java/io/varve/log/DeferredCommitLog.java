@@ -1,9 +1,9 @@
 package io.varve.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.model.ErrorCode;
 import io.varve.model.Invariant;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;

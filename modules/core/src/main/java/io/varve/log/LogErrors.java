@@ -1,7 +1,7 @@
 package io.varve.log;
 
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.util.concurrent.CompletionException;
 
 /** Turns failures of a log into the exceptions of the store. */

@@ -1,6 +1,6 @@
 package io.varve.log;
 
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.nio.file.Path;
 
 /** Replicates the log of a store to a cluster of stores, which decide together on its records. */

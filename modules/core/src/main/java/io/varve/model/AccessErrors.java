@@ -1,5 +1,7 @@
 package io.varve.model;
 
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.util.Map;
 
 /** Creates the errors for requests without authentication or permission. */

@@ -3,6 +3,8 @@ package io.varve.model;
 import static io.varve.model.StoreErrors.context;
 import static io.varve.model.StoreErrors.error;
 
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.stream.Collectors;

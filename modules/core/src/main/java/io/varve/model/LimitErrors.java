@@ -3,6 +3,9 @@ package io.varve.model;
 import static io.varve.model.StoreErrors.context;
 import static io.varve.model.StoreErrors.error;
 
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
+
 /**
  * Creates the errors for requests that exceed a limit: too large, too slow, too many at a time, or
  * more than memory, log, disk or compaction can take now.

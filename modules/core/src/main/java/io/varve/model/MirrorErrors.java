@@ -1,5 +1,8 @@
 package io.varve.model;
 
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
+
 /** Creates the errors of ranges that are mirrored from another store. */
 public final class MirrorErrors {
   private MirrorErrors() {}

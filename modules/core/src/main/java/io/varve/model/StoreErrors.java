@@ -1,11 +1,14 @@
 package io.varve.model;
 
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +18,20 @@ import org.jspecify.annotations.Nullable;
  * StoreException}.
  */
 public final class StoreErrors {
+  /**
+   * The codes whose messages {@link StoreException#detail} has cleared of file paths. The messages
+   * of other codes are left unchanged, because they may quote keys that look like paths.
+   */
+  private static final Set<ErrorCode> ABOUT_FILES =
+      Set.of(
+          ErrorCode.STORAGE_IO,
+          ErrorCode.STORAGE_CORRUPTED,
+          ErrorCode.STORE_UNAVAILABLE,
+          ErrorCode.STORE_LOCKED,
+          ErrorCode.CHECKPOINT_DAMAGED,
+          ErrorCode.NOT_A_VARVE_STORE,
+          ErrorCode.DATA_DIRECTORY_NOT_WRITABLE);
+
   /**
    * The context key of a remedy that is more specific than the general remedy for the error code.
    */
@@ -333,7 +350,7 @@ public final class StoreErrors {
   }
 
   public static StoreException storeLocked(String directory, @Nullable Throwable cause) {
-    return new StoreException(
+    return create(
         ErrorCode.STORE_LOCKED,
         ("The store in %s is open in another process. Stop that process, or use another"
                 + " varve.data-dir.")
@@ -363,13 +380,13 @@ public final class StoreErrors {
   /** A directory cannot be written, for lack of permission or because of its file system. */
   public static StoreException notWritable(String directory, @Nullable Throwable cause) {
     if (isOnReadOnlyFileSystem(directory, cause)) {
-      return new StoreException(
+      return create(
           ErrorCode.DATA_DIRECTORY_NOT_WRITABLE,
           "Directory %s is on a read-only file system. %s".formatted(directory, REMOUNT),
           Map.of("directory", directory, REMEDY, REMOUNT),
           cause);
     }
-    return new StoreException(
+    return create(
         ErrorCode.DATA_DIRECTORY_NOT_WRITABLE,
         ("Directory %s cannot be written. Give the user that runs Varve write permission, or use"
                 + " another varve.data-dir.")
@@ -389,13 +406,13 @@ public final class StoreErrors {
 
   /** A file of the store is damaged; {@code where} names it. */
   public static StoreException corrupted(String where, @Nullable Throwable cause) {
-    return new StoreException(
+    return create(
         ErrorCode.STORAGE_CORRUPTED, DAMAGED + where + RESTORE_ADVICE + ".", Map.of(), cause);
   }
 
   /** A file of the store is damaged, and {@code alternative} is a remedy that needs no restore. */
   public static StoreException corruptedWithAlternative(String where, String alternative) {
-    return new StoreException(
+    return create(
         ErrorCode.STORAGE_CORRUPTED,
         DAMAGED + where + RESTORE_ADVICE + ", or " + alternative + ".",
         Map.of(),
@@ -412,7 +429,7 @@ public final class StoreErrors {
 
   /** The file system failed during {@code operation}. */
   public static StoreException io(String operation, String reason, @Nullable Throwable cause) {
-    return new StoreException(
+    return create(
         ErrorCode.STORAGE_IO,
         "The store failed to " + operation + ": " + reason,
         Map.of("operation", PathRedactor.removeFrom(operation)),
@@ -421,7 +438,7 @@ public final class StoreErrors {
 
   /** The disk is too full to open the store for writing; {@code cause} is the failed attempt. */
   public static StoreException noSpaceToOpen(StoreException cause) {
-    return new StoreException(
+    return create(
         ErrorCode.STORAGE_IO,
         "The disk has too little free space to open the store for writing. Free some space, or"
             + " enlarge the volume.",
@@ -443,7 +460,7 @@ public final class StoreErrors {
 
   /** The native library of RocksDB could not be unpacked into {@code directory}, or loaded. */
   public static StoreException libraryNotLoaded(String directory, Throwable cause) {
-    return new StoreException(
+    return create(
         ErrorCode.STORAGE_IO,
         "The library of RocksDB could not be loaded from " + directory + " (" + cause + ").",
         Map.of(
@@ -458,7 +475,7 @@ public final class StoreErrors {
 
   /** The native library of RocksDB in {@code directory} of the archive could not be loaded. */
   public static StoreException installedLibraryNotLoaded(String directory, Throwable cause) {
-    return new StoreException(
+    return create(
         ErrorCode.STORAGE_IO,
         "The library of RocksDB could not be loaded from " + directory + " (" + cause + ").",
         Map.of(
@@ -472,7 +489,7 @@ public final class StoreErrors {
 
   /** Varve does not include {@code file}, the native library of RocksDB for this platform. */
   public static StoreException libraryNotIncluded(String file) {
-    return new StoreException(
+    return create(
         ErrorCode.STORAGE_IO,
         "This platform needs "
             + file
@@ -489,7 +506,7 @@ public final class StoreErrors {
 
   /** Any other failure of the storage engine during {@code operation}. */
   public static StoreException internal(String operation, @Nullable Throwable cause) {
-    return new StoreException(
+    return create(
         ErrorCode.INTERNAL_ERROR,
         "The store failed to " + operation + ". This is a bug; please report it.",
         Map.of("operation", operation),
@@ -502,7 +519,7 @@ public final class StoreErrors {
   }
 
   static StoreException error(ErrorCode code, String detail, Map<String, ?> context) {
-    return new StoreException(code, detail, context, null);
+    return create(code, detail, context, null);
   }
 
   static Map<String, Object> context(Object... namesAndValues) {
@@ -511,5 +528,11 @@ public final class StoreErrors {
       context.put((String) namesAndValues[i], namesAndValues[i + 1]);
     }
     return context;
+  }
+
+  static StoreException create(
+      ErrorCode code, String message, Map<String, ?> context, @Nullable Throwable cause) {
+    String detail = ABOUT_FILES.contains(code) ? PathRedactor.removeFrom(message) : message;
+    return new StoreException(code, message, detail, context, cause);
   }
 }

@@ -3,6 +3,8 @@ package io.varve.model;
 import static io.varve.model.StoreErrors.context;
 import static io.varve.model.StoreErrors.error;
 
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -170,8 +172,9 @@ public final class TransactionErrors {
             + " idempotency records ("
             + bytes
             + " bytes), and this caller may add no more. Until records expire, send writes without"
-            + " an Idempotency-Key and transactions as one request to /v1/txn, or raise"
-            + " varve.idempotency.max-count and .max-bytes.",
+            + " an Idempotency-Key and transactions as one request to /v1/txn. An administrator can"
+            + " run 'varve drop-idempotency-keys', or raise varve.idempotency.max-count and"
+            + " .max-bytes.",
         context(
             "idempotencyRecords", count, "idempotencyBytes", bytes, "retryAfterMs", retryAfterMs));
   }
@@ -201,7 +204,7 @@ public final class TransactionErrors {
   }
 
   public static StoreException unknownOutcome(@Nullable Throwable cause) {
-    return new StoreException(
+    return StoreErrors.create(
         ErrorCode.STORE_UNAVAILABLE,
         "The write could not be confirmed: it may or may not be stored. Read before you retry.",
         Map.of("outcome", "unknown"),

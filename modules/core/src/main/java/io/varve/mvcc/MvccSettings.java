@@ -2,7 +2,7 @@ package io.varve.mvcc;
 
 import io.varve.log.LogRetention;
 import io.varve.memtable.MemTableLimits;
-import io.varve.model.Durability;
+import io.varve.model.api.Durability;
 import io.varve.model.history.HoldLimits;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;

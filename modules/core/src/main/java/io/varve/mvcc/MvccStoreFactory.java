@@ -2,8 +2,8 @@ package io.varve.mvcc;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.recovery.LogOpener;
 import io.varve.mvcc.recovery.LostWriteDetector;
 import io.varve.mvcc.recovery.OpenedLog;

@@ -96,7 +96,7 @@ public final class Replica {
    * Writes the next records to the local log, and applies them. If the write or the application
    * fails, the store becomes read-only and asks to be reopened, as after a failed commit.
    *
-   * @throws io.varve.model.StoreException {@code STORAGE_IO} if the disk fails, and {@code
+   * @throws io.varve.model.api.StoreException {@code STORAGE_IO} if the disk fails, and {@code
    *     STORE_UNAVAILABLE} if the store is closed or waits to be reopened
    */
   public void apply(List<? extends LogRecord> records) {

@@ -1,7 +1,7 @@
 package io.varve.mvcc;
 
 import io.varve.commit.StoreStateMachine;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.gc.GarbageCompactor;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.IdempotencyTable;

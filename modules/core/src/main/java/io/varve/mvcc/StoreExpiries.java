@@ -36,6 +36,11 @@ public final class StoreExpiries {
     return state.isLive() ? idempotency.expireOverdue() : 0;
   }
 
+  /** Calls {@link IdempotencyTable#continueDrop}, unless the store is not serving. */
+  public long continueDrop(Predicate<byte[]> mayDrop, int maxSteps) {
+    return state.isLive() ? idempotency.continueDrop(mayDrop, maxSteps) : 0;
+  }
+
   /**
    * Returns up to {@code limit} expired versions that the given filter accepts. Returns no versions
    * while the store accepts no writes.

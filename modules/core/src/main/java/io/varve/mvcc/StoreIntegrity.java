@@ -7,7 +7,7 @@ import io.varve.commit.StoreStateMachine;
 import io.varve.commit.Watermarks;
 import io.varve.log.SegmentReport;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.recovery.OpenedLog;
 import io.varve.storage.FirstCorruption;
 import io.varve.storage.StorageFile;

@@ -6,7 +6,7 @@ import io.varve.commit.Watermarks;
 import io.varve.log.CommitLog;
 import io.varve.memtable.MemTables;
 import io.varve.model.KeyRange;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.SafePoints;
 import io.varve.mvcc.flush.PreparedVersions;
 import io.varve.mvcc.read.SnapshotRegistry;

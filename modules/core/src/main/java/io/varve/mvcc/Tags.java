@@ -1,7 +1,6 @@
 package io.varve.mvcc;
 
 import io.varve.log.codec.FieldWriter;
-import io.varve.model.ErrorCode;
 import io.varve.model.HistoryErrors;
 import io.varve.model.Invariant;
 import io.varve.model.Key;
@@ -11,6 +10,7 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.StoreErrors;
+import io.varve.model.api.ErrorCode;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.Erasure;
 import io.varve.model.history.Hold;

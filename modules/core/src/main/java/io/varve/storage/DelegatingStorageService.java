@@ -1,6 +1,6 @@
 package io.varve.storage;
 
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.status.StorageStats;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.varve.storage;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.status.StorageStats;
 import java.nio.file.Path;
 import java.util.List;

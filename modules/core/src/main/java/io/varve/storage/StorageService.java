@@ -2,7 +2,7 @@ package io.varve.storage;
 
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.status.StorageStats;
 import java.nio.file.Path;
 import java.util.Arrays;

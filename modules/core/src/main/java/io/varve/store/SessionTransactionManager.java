@@ -1,13 +1,13 @@
 package io.varve.store;
 
 import io.varve.feed.ChangeFeed;
-import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreId;
+import io.varve.model.api.Durability;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;

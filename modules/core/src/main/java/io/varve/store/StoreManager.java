@@ -1,11 +1,11 @@
 package io.varve.store;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccStore;

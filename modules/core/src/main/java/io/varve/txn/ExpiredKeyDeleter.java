@@ -1,8 +1,8 @@
 package io.varve.txn;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.MirroredRange;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.LatestVersionCheck;

@@ -1,15 +1,16 @@
 package io.varve.txn;
 
 import io.varve.backpressure.WriteAdmission;
-import io.varve.model.ErrorCode;
+import io.varve.log.WriteSet;
 import io.varve.model.HistoryErrors;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
@@ -42,6 +43,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -444,6 +446,20 @@ public final class StoreTransactionManager implements AutoCloseable {
    */
   public OwnedRangeTransaction beginOwned(String owner, KeyRange range) {
     return new OwnedRangeTransaction(this, committer, store.snapshotOfOrdered(), owner, range);
+  }
+
+  /**
+   * Orders every node to drop the idempotency records above an age, and waits until this node has
+   * dropped them. Throws the same errors as a write and a flush.
+   *
+   * @param mayDrop tells by its content whether the order covers a record
+   * @return the number of records that this node has dropped
+   */
+  public long dropIdempotencyRecords(Duration age, Predicate<byte[]> mayDrop) {
+    var order = List.of(store.idempotency().newDropOrder(age));
+    var _ = committer.commit(CommitRequest.blind(WriteSet.NONE, order, null, null)).await();
+    var _ = store.flush();
+    return store.expiries().continueDrop(mayDrop, Integer.MAX_VALUE);
   }
 
   /** The ranges that are mirrored from another store. */

@@ -6,7 +6,7 @@ import io.varve.backpressure.WriteAdmission.Admitted;
 import io.varve.backpressure.WriteRules.Alarm;
 import io.varve.backpressure.WriteRules.Reading;
 import io.varve.backpressure.WriteRules.Verdict;
-import io.varve.model.ErrorCode;
+import io.varve.model.api.ErrorCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

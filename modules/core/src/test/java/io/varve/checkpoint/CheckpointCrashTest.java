@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.varve.checkpoint.CheckpointFixture.Crash;
-import io.varve.model.Durability;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.Durability;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.MvccStore;
 import io.varve.storage.rocksdb.NoLeaks;
 import java.nio.file.Path;

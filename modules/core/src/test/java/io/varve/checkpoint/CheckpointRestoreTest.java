@@ -2,10 +2,10 @@ package io.varve.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.Durability;
-import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
+import io.varve.model.api.Durability;
+import io.varve.model.api.ErrorCode;
 import io.varve.model.history.Hold;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;

@@ -5,12 +5,12 @@ import static io.varve.storage.ColumnFamily.VERSIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.Write;
-import io.varve.model.Durability;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
-import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageFile;

@@ -7,8 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.model.ErrorCode;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
+import io.varve.store.ServerOnlyFile;
 import io.varve.testing.AwaitilityDefaults;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -295,5 +296,34 @@ final class VarveTest {
     assertThatIllegalArgumentException().isThrownBy(() -> options.withMaxStoreBytes(-1));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> options.withMaintenanceInterval(Duration.ZERO));
+  }
+
+  @Test
+  void change_insideAWrite_isRefused() {
+    try (Varve varve = open()) {
+      long first = put(varve, "balance", "1000");
+      String checkpoint = varve.createCheckpoint();
+      List<Runnable> changes =
+          List.of(
+              () -> put(varve, "balance", "990"),
+              () -> varve.revertCommit(first),
+              () -> varve.restoreCheckpoint(checkpoint));
+
+      for (Runnable change : changes) {
+        assertThatIllegalStateException().isThrownBy(() -> varve.write(_ -> change.run()));
+      }
+      assertThat(varve.revision()).isEqualTo(first);
+      assertThat(put(varve, "balance", "0")).isGreaterThan(first);
+    }
+  }
+
+  @Test
+  void open_refusesAStoreThatNeedsItsServer() {
+    open().close();
+    ServerOnlyFile.write(directory, List.of("etcd API", "continuous backup"));
+
+    assertThatThrownBy(this::open).hasMessageContaining("(etcd API, continuous backup)");
+    ServerOnlyFile.write(directory, List.of());
+    open().close();
   }
 }

@@ -3,9 +3,9 @@ package io.varve.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.api.Durability;
 import io.varve.txn.TestManager;
 import java.nio.file.Path;
 import java.time.Duration;

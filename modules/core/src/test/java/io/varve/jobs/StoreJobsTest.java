@@ -3,13 +3,13 @@ package io.varve.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
-import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.Retention;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
@@ -163,7 +163,7 @@ final class StoreJobsTest {
             MvccSettings.defaults(directory.resolve("leases")),
             MvccListener.NONE,
             nanoTime::get)) {
-      ExpiryJob job = new ExpiryJob(sessions);
+      ExpiryJob job = new ExpiryJob(sessions, null);
       try (var _ = sessions.transactions().begin(TransactionOptions.DEFAULTS)) {
         sessions.current().pageSnapshots().renew(put(sessions.transactions(), "1"));
         nanoTime.addAndGet(Duration.ofSeconds(9).toNanos());

@@ -3,8 +3,8 @@ package io.varve.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreFailure;
+import io.varve.model.api.ErrorCode;
 import io.varve.model.history.Retention;
 import java.time.Duration;
 import java.util.ArrayList;

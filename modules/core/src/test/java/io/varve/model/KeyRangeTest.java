@@ -2,6 +2,7 @@ package io.varve.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.model.api.ErrorCode;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,6 +2,7 @@ package io.varve.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.model.api.StoreException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -2,6 +2,8 @@ package io.varve.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -5,12 +5,12 @@ import static io.varve.log.codec.TestCommits.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.Write;
-import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreId;
+import io.varve.model.api.Durability;
 import io.varve.model.history.HistoryEntry;
 import io.varve.model.history.Retention;
 import io.varve.mvcc.gc.PruneRequest;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.Write;
 import io.varve.log.file.MemoryLogs;
-import io.varve.model.Durability;
 import io.varve.model.Entry;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
+import io.varve.model.api.Durability;
+import io.varve.model.api.ErrorCode;
 import io.varve.model.history.HistoryEntry;
 import io.varve.model.history.Retention;
 import io.varve.mvcc.gc.PruneRequest;

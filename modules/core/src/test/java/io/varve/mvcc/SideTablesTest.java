@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.Write;
 import io.varve.log.file.MemoryLogs;
-import io.varve.model.Durability;
-import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
@@ -16,6 +14,8 @@ import io.varve.model.MirrorPosition;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
+import io.varve.model.api.ErrorCode;
 import io.varve.model.history.HistoryEntry;
 import io.varve.model.history.Retention;
 import io.varve.mvcc.gc.PruneRequest;

@@ -11,7 +11,7 @@ import io.varve.log.Write;
 import io.varve.log.WriteSet;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.Attribution;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.varve.storage;
 import static io.varve.storage.ColumnFamily.META;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreFailure;
+import io.varve.model.api.ErrorCode;
 import io.varve.storage.rocksdb.NoLeaks;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;

@@ -2,13 +2,13 @@ package io.varve.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.Durability;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
-import io.varve.model.StoreException;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.storage.rocksdb.NoLeaks;
 import io.varve.txn.options.Isolation;

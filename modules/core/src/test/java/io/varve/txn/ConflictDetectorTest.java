@@ -4,12 +4,12 @@ import static io.varve.txn.TransactionFixture.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.memtable.MemTableLimits;
-import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
 import io.varve.mvcc.MvccSettings;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.txn.conflict.Conflict;

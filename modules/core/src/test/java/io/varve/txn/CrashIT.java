@@ -2,13 +2,13 @@ package io.varve.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
 import io.varve.model.status.StoreState;
 import io.varve.storage.rocksdb.NoLeaks;
 import io.varve.testing.TestSize;

@@ -1,8 +1,8 @@
 package io.varve.txn;
 
-import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.txn.options.TransactionOptions;

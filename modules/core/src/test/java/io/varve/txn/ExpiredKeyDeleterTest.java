@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.backpressure.WriteAdmission;
 import io.varve.log.Write;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
 import io.varve.model.Value;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.log.file.MemoryLogs;
 import io.varve.log.segment.ControlledLogs;
-import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -13,6 +12,7 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.conflict.ConflictKind;

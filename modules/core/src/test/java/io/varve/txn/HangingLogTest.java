@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.entry;
 
 import io.varve.commit.CommitPipeline;
 import io.varve.log.segment.ControlledLogs;
-import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.Revision;
-import io.varve.model.StoreException;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
+import io.varve.model.api.StoreException;
 import io.varve.model.status.StoreState;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
-import io.varve.model.Durability;
 import io.varve.model.Entry;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.MirrorPosition;
@@ -15,6 +13,8 @@ import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
+import io.varve.model.api.ErrorCode;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;

@@ -3,12 +3,12 @@ package io.varve.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.Revision;
-import io.varve.model.StoreException;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.Retention;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;

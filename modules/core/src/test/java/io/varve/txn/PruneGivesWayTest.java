@@ -2,9 +2,9 @@ package io.varve.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;

@@ -2,8 +2,8 @@ package io.varve.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.Durability;
 import io.varve.model.Key;
+import io.varve.model.api.Durability;
 import io.varve.model.history.Retention;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.storage.rocksdb.NoLeaks;

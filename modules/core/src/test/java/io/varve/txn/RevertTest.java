@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.memtable.MemTableLimits;
-import io.varve.model.Durability;
 import io.varve.model.Entry;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
@@ -15,6 +13,8 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreFailure;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
+import io.varve.model.api.ErrorCode;
 import io.varve.model.history.DiffPage;
 import io.varve.model.history.Difference;
 import io.varve.model.history.Retention;

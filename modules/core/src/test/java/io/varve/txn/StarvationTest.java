@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.commit.LargeCommitLimiter;
 import io.varve.memtable.MemTableLimits;
-import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.txn.bulk.AdaptiveBatchSettings;

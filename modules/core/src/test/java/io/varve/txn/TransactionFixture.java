@@ -2,11 +2,11 @@ package io.varve.txn;
 
 import io.varve.log.LogRetention;
 import io.varve.memtable.MemTableLimits;
-import io.varve.model.Durability;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.ManualClock;

@@ -11,14 +11,14 @@ import static org.assertj.core.api.Assertions.entry;
 
 import io.varve.log.segment.ControlledLogs;
 import io.varve.model.Entry;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
-import io.varve.model.StoreException;
 import io.varve.model.Value;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.conflict.ConflictKind;
 import io.varve.txn.options.Isolation;

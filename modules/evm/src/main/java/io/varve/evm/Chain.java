@@ -7,7 +7,7 @@ import io.varve.evm.model.Address;
 import io.varve.evm.model.Fork;
 import io.varve.evm.model.SignedTransaction;
 import io.varve.model.Revision;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.txn.StoreTransactionManager;
 import java.time.Duration;
 import java.time.InstantSource;

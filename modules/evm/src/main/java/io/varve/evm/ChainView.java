@@ -23,7 +23,7 @@ import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.txn.StoreTransactionManager;

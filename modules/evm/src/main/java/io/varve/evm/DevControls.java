@@ -5,7 +5,7 @@ import io.varve.evm.model.Account;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.SignedTransaction;
 import io.varve.evm.model.Word;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

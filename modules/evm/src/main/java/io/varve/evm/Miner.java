@@ -1,6 +1,6 @@
 package io.varve.evm;
 
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.txn.StoreTransactionManager;
 import java.time.Duration;
 import java.util.concurrent.Future;

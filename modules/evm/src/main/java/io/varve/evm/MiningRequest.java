@@ -1,8 +1,8 @@
 package io.varve.evm;
 
 import io.varve.evm.model.SignedTransaction;
-import io.varve.model.ErrorCode;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,8 +1,8 @@
 package io.varve.spring;
 
-import io.varve.client.ClientTransaction;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import io.varve.client.VarveTransaction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.TransientDataAccessException;
@@ -16,14 +16,14 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * thread uses this object.
  */
 final class BoundTransaction extends ResourceHolderSupport implements TransactionSynchronization {
-  private final ClientTransaction transaction;
+  private final VarveTransaction transaction;
   private @Nullable DataAccessException failure;
   private boolean hasEnded;
   private int savepoints;
   private boolean hasInnerTransaction;
   private @Nullable BoundTransaction outer;
 
-  BoundTransaction(ClientTransaction transaction) {
+  BoundTransaction(VarveTransaction transaction) {
     this.transaction = transaction;
   }
 
@@ -100,7 +100,7 @@ final class BoundTransaction extends ResourceHolderSupport implements Transactio
     return hasInnerTransaction && !TransactionSynchronizationManager.isSynchronizationActive();
   }
 
-  ClientTransaction transaction() {
+  VarveTransaction transaction() {
     return transaction;
   }
 

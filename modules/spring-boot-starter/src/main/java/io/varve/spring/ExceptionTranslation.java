@@ -1,8 +1,8 @@
 package io.varve.spring;
 
-import io.varve.client.Problem;
 import io.varve.client.UnknownOutcomeException;
 import io.varve.client.VarveException;
+import io.varve.client.VarveProblem;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.dao.InvalidDataAccessApiUsageException;
@@ -39,7 +39,7 @@ final class ExceptionTranslation {
   }
 
   /** Translates the reason why the server has rolled a transaction back at its commit. */
-  static RuntimeException rolledBack(Problem problem) {
+  static RuntimeException rolledBack(VarveProblem problem) {
     String message = problem.toString();
     return switch (problem.code()) {
       case "TRANSACTION_CONFLICT" -> new OptimisticLockingFailureException(message);
@@ -48,7 +48,7 @@ final class ExceptionTranslation {
     };
   }
 
-  private static RuntimeException translate(Problem problem, VarveException cause) {
+  private static RuntimeException translate(VarveProblem problem, VarveException cause) {
     String message = problem.toString();
     return switch (problem.code()) {
       case "TRANSACTION_CONFLICT" -> new OptimisticLockingFailureException(message, cause);
@@ -63,7 +63,7 @@ final class ExceptionTranslation {
           new PermissionDeniedDataAccessException(message, cause);
       case "NOT_A_NUMBER", "NUMBER_OUT_OF_RANGE" ->
           new DataIntegrityViolationException(message, cause);
-      case Problem.JSON_MISMATCH -> new TypeMismatchDataAccessException(message, cause);
+      case VarveProblem.JSON_MISMATCH -> new TypeMismatchDataAccessException(message, cause);
       default -> {
         if (problem.retryable()) {
           yield new TransientDataAccessResourceException(message, cause);

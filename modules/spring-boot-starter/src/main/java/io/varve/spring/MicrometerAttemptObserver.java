@@ -43,7 +43,7 @@ final class MicrometerAttemptObserver implements AttemptObserver {
     Observation observation =
         Observation.createNotStarted("http.client.requests", () -> context, registry)
             .contextualName("http " + method.toLowerCase(Locale.ROOT))
-            .lowCardinalityKeyValue("client.name", uri.getHost())
+            .lowCardinalityKeyValue("client.name", hostOf(uri))
             .lowCardinalityKeyValue("method", method)
             .lowCardinalityKeyValue("uri", call.find() ? call.group() : "none");
     // All tags are set from the start, because a meter must have the same tags while it is active
@@ -72,5 +72,10 @@ final class MicrometerAttemptObserver implements AttemptObserver {
           .error(reason)
           .stop();
     }
+  }
+
+  /** {@link URI#getHost} has no result for a name with an underscore. */
+  private static String hostOf(URI uri) {
+    return uri.getHost() == null ? uri.getAuthority().replaceFirst(":\\d*$", "") : uri.getHost();
   }
 }

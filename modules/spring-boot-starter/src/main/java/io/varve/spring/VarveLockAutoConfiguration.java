@@ -1,7 +1,7 @@
 package io.varve.spring;
 
 import io.varve.client.VarveClient;
-import io.varve.client.VarveLock;
+import io.varve.client.lock.VarveLock;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

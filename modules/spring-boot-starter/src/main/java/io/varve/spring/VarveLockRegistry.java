@@ -1,9 +1,9 @@
 package io.varve.spring;
 
-import io.varve.client.HeldLock;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
-import io.varve.client.VarveLock;
+import io.varve.client.lock.HeldLock;
+import io.varve.client.lock.VarveLock;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.Map;

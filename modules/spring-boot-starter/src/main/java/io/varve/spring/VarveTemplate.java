@@ -2,7 +2,6 @@ package io.varve.spring;
 
 import io.varve.client.ConditionalTransaction;
 import io.varve.client.EntryReader;
-import io.varve.client.Scan;
 import io.varve.client.TransactionView;
 import io.varve.client.TransactionWork;
 import io.varve.client.VarveClient;
@@ -10,6 +9,7 @@ import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
+import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
 import java.util.Collection;
 import java.util.Map;
@@ -67,17 +67,17 @@ public final class VarveTemplate implements EntryReader {
   }
 
   @Override
-  public Stream<VarveEntry> scan(Scan scan) {
+  public Stream<VarveEntry> scan(VarveScan scan) {
     return translatingPages(read(reader -> reader.scan(scan)));
   }
 
   @Override
-  public Stream<VarveKey> keys(Scan scan) {
+  public Stream<VarveKey> keys(VarveScan scan) {
     return translatingPages(read(reader -> reader.keys(scan)));
   }
 
   @Override
-  public long count(Scan range) {
+  public long count(VarveScan range) {
     return read(reader -> reader.count(range));
   }
 

@@ -2,12 +2,11 @@ package io.varve.spring;
 
 import static java.util.Objects.requireNonNull;
 
-import io.varve.client.ClientTransaction;
-import io.varve.client.ClientTransactionOptions;
 import io.varve.client.CommitOutcome;
+import io.varve.client.TransactionOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
-import io.varve.client.VarveIsolation;
+import io.varve.client.VarveTransaction;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.IllegalTransactionStateException;
@@ -93,12 +92,13 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
     ((TransactionObject) transaction).bound().restoreOuter(client);
   }
 
-  private ClientTransactionOptions options(TransactionDefinition definition) {
-    VarveIsolation isolation =
+  private TransactionOptions options(TransactionDefinition definition) {
+    TransactionOptions.Isolation isolation =
         switch (definition.getIsolationLevel()) {
           case TransactionDefinition.ISOLATION_DEFAULT -> null;
-          case TransactionDefinition.ISOLATION_SERIALIZABLE -> VarveIsolation.SERIALIZABLE;
-          default -> VarveIsolation.SNAPSHOT;
+          case TransactionDefinition.ISOLATION_SERIALIZABLE ->
+              TransactionOptions.Isolation.SERIALIZABLE;
+          default -> TransactionOptions.Isolation.SNAPSHOT;
         };
     int seconds = determineTimeout(definition);
     Duration timeout =
@@ -110,7 +110,7 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
                 .map(text -> text.substring(0, Math.min(text.length(), MAX_LABEL_CHARS)))
                 .orElse(null)
             : null;
-    return new ClientTransactionOptions(isolation, definition.isReadOnly(), timeout, label, null);
+    return new TransactionOptions(isolation, definition.isReadOnly(), timeout, label, null);
   }
 
   @Override
@@ -128,7 +128,7 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
   protected void doCommit(DefaultTransactionStatus status) {
     BoundTransaction bound = unbind(status);
     CommitOutcome outcome;
-    try (ClientTransaction transaction = bound.transaction()) {
+    try (VarveTransaction transaction = bound.transaction()) {
       bound.requireIntact();
       outcome = transaction.commit();
     } catch (VarveException e) {

@@ -1,16 +1,34 @@
 package io.varve.spring;
 
 import io.varve.client.VarveException;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
 import org.springframework.transaction.HeuristicCompletionException;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /** Performs a write after the transaction of another manager has committed. Not thread-safe. */
 final class WriteAfterCommit implements TransactionSynchronization {
   private final Runnable write;
+
+  /** The savepoints that came after the write. A rollback to any other savepoint undoes it. */
+  private final Set<Object> laterSavepoints = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  private boolean isRolledBack;
   private boolean isAttempted;
 
   WriteAfterCommit(Runnable write) {
     this.write = write;
+  }
+
+  @Override
+  public void savepoint(Object savepoint) {
+    laterSavepoints.add(savepoint);
+  }
+
+  @Override
+  public void savepointRollback(Object savepoint) {
+    isRolledBack |= !laterSavepoints.contains(savepoint);
   }
 
   /**
@@ -19,6 +37,9 @@ final class WriteAfterCommit implements TransactionSynchronization {
    */
   @Override
   public void afterCommit() {
+    if (isRolledBack) {
+      return;
+    }
     isAttempted = true;
     try {
       write.run();

@@ -3,11 +3,13 @@ package io.varve.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.client.lock.VarveLock;
 import io.varve.spring.VarveLockRegistry;
 import io.varve.spring.VarveTemplate;
 import io.varve.spring.VarveTransactionManager;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
@@ -18,6 +20,8 @@ import org.springframework.dao.PermissionDeniedDataAccessException;
 import org.springframework.dao.TransientDataAccessException;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.HeuristicCompletionException;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -58,11 +62,23 @@ final class SpringFailuresTest {
   @Test
   void lostCommit_isNotTransient_andIsNotRolledBack() {
     server.json(201, BEGUN).lose().problem(503, "STORE_UNAVAILABLE", "");
-    assertThatThrownBy(() -> inTransaction(() -> {}))
+    assertThatThrownBy(() -> inTransaction(() -> varve.put("k", "v")))
         .isInstanceOf(HeuristicCompletionException.class)
         .hasCauseInstanceOf(UnknownOutcomeException.class);
     assertThat(completions).containsExactly(TransactionSynchronization.STATUS_UNKNOWN);
     assertThat(server.asked()).noneMatch(request -> request.endsWith("/rollback"));
+  }
+
+  @Test
+  void transaction_thatNeverUsesVarve_sendsNothing() {
+    var nested =
+        new TransactionTemplate(Objects.requireNonNull(transactions.getTransactionManager()));
+    nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+
+    inTransaction(() -> nested.executeWithoutResult(TransactionStatus::setRollbackOnly));
+
+    assertThat(completions).containsExactly(TransactionSynchronization.STATUS_COMMITTED);
+    assertThat(server.asked()).isEmpty();
   }
 
   @Test
@@ -105,14 +121,14 @@ final class SpringFailuresTest {
           .isInstanceOf(CannotCreateTransactionException.class)
           .hasCauseInstanceOf(TransientDataAccessException.class);
     }
-    assertThatThrownBy(() -> inTransaction(() -> {}))
+    assertThatThrownBy(() -> inTransaction(() -> varve.put("k", "v")))
         .isInstanceOf(PermissionDeniedDataAccessException.class);
   }
 
   @Test
   void refusedPage_isSpringsException() {
     server.problem(403, "FORBIDDEN", "");
-    assertThatThrownBy(() -> varve.scan(Scan.prefix("k")).toList())
+    assertThatThrownBy(() -> varve.scan(VarveScan.prefix("k")).toList())
         .isInstanceOf(PermissionDeniedDataAccessException.class);
   }
 

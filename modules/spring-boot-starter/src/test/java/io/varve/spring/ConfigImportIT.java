@@ -3,8 +3,8 @@ package io.varve.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
+import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,7 +86,7 @@ final class ConfigImportIT {
     VarveClient varve = server.client();
     varve.put("config/tagged/size", "41");
     varve.put("config/tagged,dev/size", "1");
-    var _ = varve.tags(Scan.prefix("config/tagged/")).create("release-41");
+    var _ = varve.tags(VarveScan.prefix("config/tagged/")).create("release-41");
     varve.put("config/tagged/size", "42");
     String url = "varve.client.url=" + server.uri();
     String tagged = "spring.config.import=varve:config/tagged/?tag=release-41";

@@ -3,8 +3,8 @@ package io.varve.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
+import io.varve.client.VarveScan;
 import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -108,7 +108,7 @@ final class DatabaseIT {
 
     context.getBean(Orders.class).ship("1");
     assertThat(other.get("orders/1")).isEmpty();
-    assertThat(other.changes(other.get("shipments/1").orElseThrow().revision(), Scan.all()))
+    assertThat(other.changes(other.get("shipments/1").orElseThrow().revision(), VarveScan.all()))
         .hasSize(2);
   }
 

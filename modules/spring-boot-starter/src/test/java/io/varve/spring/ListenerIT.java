@@ -8,14 +8,14 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.varve.ServerProcess;
-import io.varve.client.ClientTransaction;
-import io.varve.client.JobInfo;
-import io.varve.client.QueueJob;
-import io.varve.client.Revert;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
-import io.varve.client.VarveQueue;
+import io.varve.client.VarveScan;
+import io.varve.client.VarveTransaction;
 import io.varve.client.VarveValue;
+import io.varve.client.history.VarveRevert;
+import io.varve.client.queue.JobInfo;
+import io.varve.client.queue.QueueJob;
+import io.varve.client.queue.VarveQueue;
 import io.varve.spring.listener.RejectJobException;
 import io.varve.spring.listener.VarveListener;
 import io.varve.spring.listener.VarveListenerAutoConfiguration;
@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,6 +42,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -168,7 +171,7 @@ final class ListenerIT {
 
   private List<String> keys() {
     return client
-        .keys(Scan.prefix(name + "/"))
+        .keys(VarveScan.prefix(name + "/"))
         .map(key -> key.text().substring(name.length() + 1))
         .toList();
   }
@@ -194,7 +197,7 @@ final class ListenerIT {
             });
     assertThat(keys()).containsExactly("attempt-2");
     long commit = client.get(name + "/attempt-2").orElseThrow().revision();
-    assertThat(client.revert(Revert.commit(commit)).jobsLeftAlone())
+    assertThat(client.revert(VarveRevert.commit(commit)).jobsLeftAlone())
         .as("the commit had the acknowledgment")
         .isTrue();
     assertThat(client.queue(name).cancel(id)).as("the revert brought the job back").isFalse();
@@ -206,7 +209,7 @@ final class ListenerIT {
     worker(
             (varve, _, job) -> {
               Instant end =
-                  varve.execute(transaction -> ((ClientTransaction) transaction).expiresAt());
+                  varve.execute(transaction -> ((VarveTransaction) transaction).expiresAt());
               assertThat(end).isAfter(Instant.now().plusSeconds(60));
               varve.put(name + "/count", "of the listener");
               if (job.deliveries() <= 3) {
@@ -356,6 +359,34 @@ final class ListenerIT {
               assertThat(context.getBean(Types.class).values)
                   .containsExactlyInAnyOrder("a string", "\"quoted\"", List.of(new Mail("ada")));
             });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void enqueue_followsANestedTransaction(boolean hasDatabase) {
+    (hasDatabase ? withDatabase(application) : application)
+        .run(
+            context -> {
+              var manager = context.getBean(PlatformTransactionManager.class);
+              var nested = new TransactionTemplate(manager);
+              nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+              VarveTemplate varve = context.getBean(VarveTemplate.class);
+              Consumer<TransactionStatus> rolledBack =
+                  status -> {
+                    nested.executeWithoutResult(_ -> varve.enqueue(name, new Mail("rolled back")));
+                    status.setRollbackOnly();
+                  };
+              new TransactionTemplate(manager)
+                  .executeWithoutResult(
+                      _ -> {
+                        nested.executeWithoutResult(rolledBack);
+                        varve.enqueue(name, new Mail("committed"));
+                        nested.executeWithoutResult(rolledBack);
+                      });
+            });
+    assertThat(queue.jobs(10))
+        .extracting(job -> job.value().text())
+        .containsExactly("{\"to\":\"committed\"}");
   }
 
   @ParameterizedTest

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.varve.client.Revert;
-import io.varve.client.Scan;
-import io.varve.client.StorePoint;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
+import io.varve.client.VarveScan;
+import io.varve.client.history.StorePoint;
+import io.varve.client.history.VarveRevert;
 import io.varve.spring.config.VarveConfigAutoConfiguration;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
@@ -360,7 +360,8 @@ final class LiveConfigurationIT {
         .containsExactly(2, 3);
     assertThat(logger.isDebugEnabled()).isTrue();
 
-    awaitInForce(varve.revert(Revert.of(Scan.prefix(root), StorePoint.of(good))).revision());
+    awaitInForce(
+        varve.revert(VarveRevert.of(VarveScan.prefix(root), StorePoint.of(good))).revision());
     assertThat(List.of(shop("made").getLimit(), bean(Injected.class).getLimit()))
         .containsExactly(77, 9);
     assertThat(logger.isDebugEnabled()).isFalse();
@@ -416,7 +417,9 @@ final class LiveConfigurationIT {
           assertThat(property("second")).isNull();
           assertThat(bean(Pair.class).values()).containsExactly(7, 0);
           awaitInForce(
-              varve.revert(Revert.of(Scan.prefix(root), StorePoint.of(revision - 1))).revision());
+              varve
+                  .revert(VarveRevert.of(VarveScan.prefix(root), StorePoint.of(revision - 1)))
+                  .revision());
           assertThat(info().get("rejectedBecause")).isNull();
         });
   }
@@ -529,7 +532,7 @@ final class LiveConfigurationIT {
     bean(ContextRefresher.class).refresh();
     assertThat(property("shop.limit")).isNull();
 
-    varve.deleteRange(Scan.prefix(root));
+    varve.deleteRange(VarveScan.prefix(root));
     bean(ContextRefresher.class).refresh();
     assertThat(bean(Pair.class).values()).containsExactly(0, 0);
   }
@@ -658,7 +661,7 @@ final class LiveConfigurationIT {
 
   private String tagAsFallback() {
     long good = put("app/shop/limit", "5");
-    varve.tags(Scan.prefix(root + "app/")).create("good", StorePoint.of(good));
+    varve.tags(VarveScan.prefix(root + "app/")).create("good", StorePoint.of(good));
     return "spring.config.import=varve:" + root + "app/?fallback=good";
   }
 
@@ -674,7 +677,7 @@ final class LiveConfigurationIT {
     assertThat(awaitRejection(bad)).isNotBlank();
     assertThat(shop().getLimit()).isEqualTo(5);
     assertThat(property("other")).isNull();
-    awaitInForce(varve.revert(Revert.commit(bad)).revision());
+    awaitInForce(varve.revert(VarveRevert.commit(bad)).revision());
     assertThat(property("other")).isEqualTo("new");
   }
 
@@ -694,7 +697,7 @@ final class LiveConfigurationIT {
     String withFallback = tagAsFallback();
     put("app/shop/limit", "6");
     start(false, withFallback);
-    await().until(() -> !varve.reports().list(Scan.prefix(root)).reports().isEmpty());
+    await().until(() -> !varve.reports().list(VarveScan.prefix(root)).reports().isEmpty());
 
     try (var _ = context) {
       assertThatThrownBy(

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
-import io.varve.client.HeldLock;
 import io.varve.client.VarveClient;
-import io.varve.client.VarveLock;
+import io.varve.client.lock.HeldLock;
+import io.varve.client.lock.VarveLock;
 import io.varve.spring.VarveLockRegistry.FencedLock;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;

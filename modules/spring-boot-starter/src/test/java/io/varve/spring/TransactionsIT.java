@@ -6,17 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
-import io.varve.client.ClientTransactionState;
 import io.varve.client.ConditionalTransaction;
-import io.varve.client.HeldLock;
-import io.varve.client.QueueConsumer;
-import io.varve.client.QueueJob;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveOperation;
-import io.varve.client.VarveQueue;
+import io.varve.client.VarveScan;
+import io.varve.client.VarveTransaction;
 import io.varve.client.VarveValue;
+import io.varve.client.lock.HeldLock;
+import io.varve.client.queue.QueueConsumer;
+import io.varve.client.queue.QueueJob;
+import io.varve.client.queue.VarveQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,7 +51,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @ExtendWith(SharedServer.Resolver.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class TransactionsIT {
-  private static final Scan ALL = Scan.prefix("tx/");
+  private static final VarveScan ALL = VarveScan.prefix("tx/");
 
   private final AnnotationConfigApplicationContext context =
       new AnnotationConfigApplicationContext();
@@ -354,7 +354,7 @@ final class TransactionsIT {
           var bound = requireNonNull(BoundTransaction.of(context.getBean(VarveClient.class)));
           await()
               .atMost(ServerProcess.PATIENCE)
-              .until(() -> bound.transaction().status().state() == ClientTransactionState.EXPIRED);
+              .until(() -> bound.transaction().status().state() == VarveTransaction.State.EXPIRED);
         };
     assertThatThrownBy(() -> in.oneSecond(slow)).isInstanceOf(TransactionTimedOutException.class);
     assertThat(committed()).isEmpty();

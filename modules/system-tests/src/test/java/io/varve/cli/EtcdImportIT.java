@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.varve.ServerProcess;
 import io.varve.cli.CommandLineRunner.Ended;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveScan;
 import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -139,7 +139,7 @@ final class EtcdImportIT {
   private Map<VarveKey, ByteBuffer> imported() {
     Map<VarveKey, ByteBuffer> found = new TreeMap<>();
     client
-        .scan(Scan.all())
+        .scan(VarveScan.all())
         .forEach(entry -> found.put(entry.key(), ByteBuffer.wrap(entry.value().bytes())));
     return found;
   }
@@ -164,7 +164,7 @@ final class EtcdImportIT {
     assertThat(imported()).isEqualTo(values);
     assertThat(type("etcdctl get --prefix '' --limit 1 -w fields | grep Count"))
         .isEqualTo("\"Count\" : 302\n");
-    assertThat(client.count(Scan.all())).isEqualTo(302);
+    assertThat(client.count(VarveScan.all())).isEqualTo(302);
   }
 
   @Test

@@ -6,6 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
+import io.varve.client.admin.CheckpointInfo;
+import io.varve.client.admin.PruneOptions;
+import io.varve.client.lock.HeldLock;
+import io.varve.client.lock.VarveLock;
+import io.varve.client.queue.QueueConsumer;
+import io.varve.client.queue.QueueJob;
+import io.varve.client.queue.VarveQueue;
+import io.varve.client.watch.WatchEvent;
+import io.varve.client.watch.WatchStream;
 import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -19,20 +28,17 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Locks, queues and the examples for Python and Node.js, against a server process that fails. */
+/** Locks, queues and watches, against a server process that fails. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(900)
 final class CoordinationIT {
@@ -89,7 +95,8 @@ final class CoordinationIT {
     long last = varve.put(LockProgram.PREFIX + "end", "").revision();
 
     LockHistory history = new LockHistory();
-    try (WatchStream events = varve.watch(Scan.prefix(LockProgram.PREFIX)).after(before).open()) {
+    try (WatchStream events =
+        varve.watch(VarveScan.prefix(LockProgram.PREFIX)).after(before).open()) {
       for (long revision = before; revision < last; ) {
         if (events.next() instanceof WatchEvent.Commit commit) {
           history.add(commit);
@@ -153,83 +160,29 @@ final class CoordinationIT {
 
   @Test
   void killedServer_isOutlastedByWatchesLocksAndConsumers() throws Exception {
-    ExampleProcess.requireInterpreters();
     VarveLock lock = varve.lock("restart/lock").lease(LONG_LEASE);
     VarveQueue queue = varve.queue("restart/queue");
-    varve.put("demo/counter", "0");
-    try (var python = new ExampleProcess("python", "watch", uri, temp);
-        var node = new ExampleProcess("node", "watch", uri, temp);
+    try (WatchStream events = varve.watch(VarveScan.key("restart/key")).open();
         QueueConsumer consumer = queue.consumer(LONG_LEASE);
         HeldLock first = lock.acquire()) {
       FutureTask<HeldLock> waiter = inBackground(lock::acquire);
       FutureTask<QueueJob> taken = inBackground(consumer::take);
       awaitContenders(lock.name(), 2);
-      python.awaitLine("demo/counter 0");
-      node.awaitLine("demo/counter 0");
+      long before = varve.put("restart/key", "before").revision();
 
-      incrementAcrossAKill();
+      servers.getLast().kill();
+      start();
 
-      List<String> expected = new ArrayList<>(List.of("snapshot"));
-      IntStream.rangeClosed(0, 80).forEach(count -> expected.add("demo/counter " + count));
-      for (ExampleProcess watch : List.of(python, node)) {
-        watch.awaitLine("demo/counter 80");
-        assertThat(watch.lines()).isEqualTo(expected);
-      }
-      varve.deleteRange(Scan.range("demo/a", "demo/z"));
-      python.awaitLine(Pattern.quote("demo/a..demo/z (deleted)"));
-      node.awaitLine(Pattern.quote("demo/a..demo/z (deleted)"));
+      long after = varve.put("restart/key", "after").revision();
+      assertThat(Stream.generate(events::next).filter(WatchEvent.Commit.class::isInstance).limit(2))
+          .extracting(event -> ((WatchEvent.Commit) event).revision())
+          .containsExactly(before, after);
       String id = queue.add(VarveValue.text("after the restart"));
       assertThat(taken.get().id()).isEqualTo(id);
       assertThat(waiter).isNotDone();
       assertThat(first.release()).isTrue();
       try (HeldLock second = waiter.get()) {
         assertThat(second.token()).isGreaterThan(first.token());
-      }
-    }
-  }
-
-  /** Four processes add 20 each. The server is killed after the first increment. */
-  private void incrementAcrossAKill() throws Exception {
-    try (WatchStream events = varve.watch(Scan.key("demo/counter")).open();
-        var one = new ExampleProcess("python", "increment", uri, temp);
-        var two = new ExampleProcess("python", "increment", uri, temp);
-        var three = new ExampleProcess("node", "increment", uri, temp);
-        var four = new ExampleProcess("node", "increment", uri, temp)) {
-      WatchEvent event = events.next();
-      while (!(event instanceof WatchEvent.Commit)) {
-        event = events.next();
-      }
-      servers.getLast().kill();
-      start();
-      for (ExampleProcess each : List.of(one, two, three, four)) {
-        each.awaitSuccess();
-      }
-    }
-    assertThat(varve.get("demo/counter").orElseThrow().text()).isEqualTo("80");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"python", "node"})
-  void exampleLock_takesTurnsWithTheJavaLock(String language) throws Exception {
-    ExampleProcess.requireInterpreters();
-    VarveLock lock = varve.lock("locks/report").lease(LONG_LEASE);
-    try (HeldLock first = lock.acquire();
-        var example = new ExampleProcess(language, "lock", uri, temp)) {
-      awaitContenders(lock.name(), 2);
-      assertThat(example.lines()).isEmpty();
-      assertThat(first.release()).isTrue();
-      long token = Long.parseLong(example.awaitLine("Holding .*release.").replaceAll("\\D", ""));
-      assertThat(token).isGreaterThan(first.token());
-      assertThat(lock.holder()).contains(new VarveLock.Holder(language, token));
-
-      FutureTask<HeldLock> waiter = inBackground(lock::acquire);
-      awaitContenders(lock.name(), 2);
-      assertThat(waiter).isNotDone();
-      example.pressEnter();
-      example.awaitSuccess();
-      assertThat(example.lines()).endsWith("Written.");
-      try (HeldLock last = waiter.get()) {
-        assertThat(last.token()).isGreaterThan(varve.get("report").orElseThrow().revision());
       }
     }
   }
@@ -288,7 +241,7 @@ final class CoordinationIT {
       varve.put("trim/filler", "x".repeat(100_000)); // the log is trimmed a full file at a time
       varve.admin().flush();
       varve.admin().prune(PruneOptions.DEFAULT.keeping(1, Duration.ZERO));
-      assertThatThrownBy(() -> varve.watch(Scan.all()).after(cut).open().next())
+      assertThatThrownBy(() -> varve.watch(VarveScan.all()).after(cut).open().next())
           .hasMessageContaining("REVISION_PRUNED");
       isCutOff.set(false);
 

@@ -91,7 +91,7 @@ final class LockContest implements AutoCloseable {
 
   private Stream<String> newest(String prefix) {
     return varve
-        .scan(Scan.prefix(prefix).reversed().pageSize(100))
+        .scan(VarveScan.prefix(prefix).reversed().pageSize(100))
         .limit(100)
         .map(VarveEntry::text);
   }

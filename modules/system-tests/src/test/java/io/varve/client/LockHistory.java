@@ -2,6 +2,7 @@ package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.client.watch.WatchEvent;
 import java.util.HashSet;
 import java.util.Set;
 

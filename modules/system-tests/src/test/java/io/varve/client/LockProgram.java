@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.client.lock.HeldLock;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -54,7 +55,7 @@ final class LockProgram {
     try (HeldLock held = varve.lock(LOCK).lease(LEASE).owner(Long.toString(PID)).acquire()) {
       VarveValue stamp = VarveValue.text(held.token() + " " + PID);
       for (int i = 0; i < WRITES; i++) {
-        if (i == 1 && !varve.pop(Scan.prefix(ORDERS)).isEmpty()) {
+        if (i == 1 && !varve.pop(VarveScan.prefix(ORDERS)).isEmpty()) {
           varve.put(STALLED, stamp);
           input.acquire();
         }

@@ -2,12 +2,12 @@ package io.varve.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.client.BulkResult;
 import io.varve.client.RetryPolicy;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveOperation;
+import io.varve.client.VarveScan;
+import io.varve.client.bulk.BulkResult;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,11 +72,11 @@ final class ContainerMemoryIT {
       assertThat(varve.isRunning()).isTrue();
       assertThat(varve.state().getOOMKilled()).isFalse();
       log.info("After the load: {}", varve.run("grep", "-E", "VmHWM|VmRSS", "/proc/1/status"));
-      try (Stream<VarveEntry> entries = client.scanAll(Scan.prefix("load/"))) {
+      try (Stream<VarveEntry> entries = client.scanAll(VarveScan.prefix("load/"))) {
         assertThat(entries.mapToLong(entry -> entry.text().length()).sum())
             .isEqualTo((long) LOADERS * LOADED * LOADED_BYTES);
       }
-      try (Stream<VarveEntry> entries = client.scanAll(Scan.prefix("write/"))) {
+      try (Stream<VarveEntry> entries = client.scanAll(VarveScan.prefix("write/"))) {
         assertThat(entries.count()).isEqualTo((long) WRITERS * WRITTEN);
       }
       assertThat(varve.log()).doesNotContain(" ERROR ", "OutOfMemoryError");
@@ -116,7 +116,7 @@ final class ContainerMemoryIT {
   /** Whatever is there, again and again, as a dashboard or a cache would. */
   private static void read(VarveClient client) {
     for (int i = 0; i < 20; i++) {
-      try (Stream<VarveEntry> entries = client.scan(Scan.all())) {
+      try (Stream<VarveEntry> entries = client.scan(VarveScan.all())) {
         assertThat(entries.limit(5_000).count()).isNotNegative();
       }
     }

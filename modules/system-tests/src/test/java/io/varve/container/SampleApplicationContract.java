@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
-import io.varve.client.VarveVersion;
+import io.varve.client.VarveScan;
+import io.varve.client.history.KeyVersion;
 import io.varve.etcd.compatibility.Program;
 import io.varve.libraries.UserProject;
 import io.varve.testing.FreePorts;
@@ -178,7 +178,7 @@ abstract class SampleApplicationContract {
       Instant seen = Instant.now();
       assertThat(revert.waitFor()).isZero();
 
-      VarveVersion reverted = varve.history("config/accounts/fee/percent").versions().getFirst();
+      KeyVersion reverted = varve.history("config/accounts/fee/percent").versions().getFirst();
       log.info(
           "Both services had the old values {} ms after the revert",
           Duration.between(reverted.time(), seen).toMillis());
@@ -334,7 +334,7 @@ abstract class SampleApplicationContract {
   }
 
   private void assertBalancesFollowFromTheAcknowledgedTransfers() {
-    assertThat(varve.count(Scan.prefix("transfers/load-"))).isEqualTo(acknowledged.size());
+    assertThat(varve.count(VarveScan.prefix("transfers/load-"))).isEqualTo(acknowledged.size());
     long sum = 0;
     for (int i = 0; i < ACCOUNTS; i++) {
       String account = "load-" + i;

@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 import io.varve.ServerProcess;
 import io.varve.aging.Account;
 import io.varve.client.ConditionalTransaction;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveOperation;
-import io.varve.client.VarveQueue;
+import io.varve.client.VarveScan;
+import io.varve.client.queue.VarveQueue;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -91,7 +91,7 @@ final class KilledWorkersIT {
         logged("has failed in attempt"),
         logged("without using up an attempt"));
     assertThat(queue.deadLetters(10)).isEmpty();
-    assertThat(varve.scan(Scan.prefix("pay/shipped/")).map(VarveEntry::text))
+    assertThat(varve.scan(VarveScan.prefix("pay/shipped/")).map(VarveEntry::text))
         .hasSize(JOBS)
         .containsOnly("1");
     assertThat(varve.get("pay/total", Integer.class)).contains(JOBS / 10);
@@ -181,7 +181,7 @@ final class KilledWorkersIT {
             () -> workers.stream().filter(Process::isAlive).count() < 2)
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(500))
-        .until(() -> varve.count(Scan.prefix("pay/shipped/")) >= jobs);
+        .until(() -> varve.count(VarveScan.prefix("pay/shipped/")) >= jobs);
   }
 
   /** Counts the lines in the logs of all workers that have this text. */

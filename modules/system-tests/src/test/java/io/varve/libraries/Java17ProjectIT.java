@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.ServerProcess;
 import java.io.File;
 import java.io.IOException;
+import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -119,10 +120,7 @@ final class Java17ProjectIT {
     "testcontainers, io.varve.testcontainers"
   })
   void jar_hasAModuleName(String module, String name) throws IOException {
-    try (var jar = new JarFile(jar(module, "").toFile())) {
-      assertThat(jar.getManifest().getMainAttributes().getValue("Automatic-Module-Name"))
-          .isEqualTo(name);
-    }
+    assertThat(ModuleFinder.of(jar(module, "")).find(name)).isPresent();
   }
 
   @ParameterizedTest

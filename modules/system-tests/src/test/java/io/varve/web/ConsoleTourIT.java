@@ -2,9 +2,9 @@ package io.varve.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.client.QueueConsumer;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveValue;
+import io.varve.client.queue.QueueConsumer;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

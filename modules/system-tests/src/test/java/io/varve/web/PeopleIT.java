@@ -247,7 +247,8 @@ final class PeopleIT {
           .pollInterval(Duration.ofSeconds(1))
           .untilAsserted(
               () ->
-                  assertThatThrownBy(holder::caller).isInstanceOf(UnauthenticatedException.class));
+                  assertThatThrownBy(holder.admin()::caller)
+                      .isInstanceOf(UnauthenticatedException.class));
     }
   }
 

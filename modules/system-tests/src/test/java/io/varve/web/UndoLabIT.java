@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 import io.varve.aging.Account;
 import io.varve.aging.AgedStore;
 import io.varve.cli.CommandLineRunner;
-import io.varve.client.EraseOptions;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
+import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
+import io.varve.client.admin.EraseOptions;
 import io.varve.installation.Installation;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -97,14 +97,14 @@ final class UndoLabIT {
     try (VarveClient admin = installation.client(Account.ADMIN)) {
       long before = admin.put(AgedStore.ERASED_KEY, "third password").revision();
       load(Account.DATA, "rows/", value);
-      var _ = admin.deleteRange(Scan.prefix("data/rows/"));
+      var _ = admin.deleteRange(VarveScan.prefix("data/rows/"));
       load(Account.WEB, "sessions/", value.expiringAfter(Duration.ofSeconds(1)));
       for (String id : Installation.NODES) {
         try (VarveClient node = installation.client(Account.ADMIN, id)) {
-          awaitLong(() -> node.prunedTo(Scan.prefix("data/rows/")) > before);
+          awaitLong(() -> node.prunedTo(VarveScan.prefix("data/rows/")) > before);
         }
       }
-      awaitLong(() -> admin.count(Scan.prefix("web/sessions/")) == 0);
+      awaitLong(() -> admin.count(VarveScan.prefix("web/sessions/")) == 0);
       var _ = admin.admin().erase(EraseOptions.key(AgedStore.ERASED_KEY));
       awaitLong(() -> admin.admin().erasures().getFirst().done());
     }

@@ -1,8 +1,8 @@
 package io.varve.web.data.bulk;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.model.ErrorCode;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.security.access.Action;
 import io.varve.txn.bulk.AdaptiveBatchReport;
 import io.varve.txn.bulk.AdaptiveBatchWriter;

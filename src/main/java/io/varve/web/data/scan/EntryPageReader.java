@@ -2,13 +2,13 @@ package io.varve.web.data.scan;
 
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.Entry;
-import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.TagName;
 import io.varve.security.access.Action;

@@ -4,7 +4,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.txn.ReadView;
 import io.varve.web.data.EntryJson;
 import io.varve.web.json.BudgetedJsonWriter;

@@ -1,7 +1,7 @@
 package io.varve.web.data.write;
 
-import io.varve.model.Durability;
 import io.varve.model.IdempotencyRecord;
+import io.varve.model.api.Durability;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.Executed;
 import io.varve.web.json.BudgetedJsonWriter;

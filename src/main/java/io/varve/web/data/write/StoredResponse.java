@@ -207,6 +207,15 @@ public record StoredResponse(
     return new StoredResponse(status, tagged, readRevision, fingerprint, template);
   }
 
+  /**
+   * Returns whether the content of an idempotency record is the response to a request with an
+   * idempotency key. The account cannot tell, because a slot may be charged like a key.
+   */
+  public static boolean isOfKey(byte[] content) {
+    StoredResponse stored = decodeIfResponse(content);
+    return stored != null && !RequestFingerprint.isOfCall(stored.fingerprint);
+  }
+
   boolean matches(RequestFingerprint request) {
     return request.matches(fingerprint);
   }

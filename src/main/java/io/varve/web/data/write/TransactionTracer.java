@@ -2,7 +2,7 @@ package io.varve.web.data.write;
 
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.tracing.TransactionObservationContext;
 import io.varve.txn.Executed;
 import io.varve.web.http.HttpStatuses;

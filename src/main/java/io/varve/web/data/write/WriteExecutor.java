@@ -1,11 +1,11 @@
 package io.varve.web.data.write;
 
 import io.varve.model.CommittedIdempotencyRecord;
-import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
-import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.Attribution;
 import io.varve.mvcc.schema.IdempotencyTable;
 import io.varve.security.access.Action;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.varve.model.ErrorCode;
-import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.web.limits.ByteBudget;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;

@@ -3,12 +3,12 @@ package io.varve.web.data.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
-import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

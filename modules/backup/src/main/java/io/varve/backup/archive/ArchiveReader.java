@@ -2,9 +2,9 @@ package io.varve.backup.archive;
 
 import io.varve.backup.encryption.BackupEncryption;
 import io.varve.checkpoint.CheckpointCopy;
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -7,7 +7,7 @@ import io.varve.checkpoint.CheckpointReader;
 import io.varve.checkpoint.RestoreSource;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

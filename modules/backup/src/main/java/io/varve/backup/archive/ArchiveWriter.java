@@ -3,7 +3,7 @@ package io.varve.backup.archive;
 import io.varve.backup.encryption.BackupEncryption;
 import io.varve.checkpoint.TemporaryCheckpoint;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;

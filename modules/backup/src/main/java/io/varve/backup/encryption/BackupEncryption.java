@@ -1,9 +1,9 @@
 package io.varve.backup.encryption;
 
 import com.google.crypto.tink.StreamingAead;
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import io.varve.bench.worker.KeyDistribution;
 import io.varve.bench.worker.WorkerProcess;
 import io.varve.bench.worker.WorkerRequest;
 import io.varve.bench.worker.WorkerResponse;
-import io.varve.model.Durability;
+import io.varve.model.api.Durability;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.varve.bench.compare;
 
 import io.varve.bench.stores.ContenderKind;
-import io.varve.model.Durability;
+import io.varve.model.api.Durability;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;

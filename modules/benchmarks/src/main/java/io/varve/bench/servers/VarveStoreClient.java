@@ -1,9 +1,9 @@
 package io.varve.bench.servers;
 
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
+import io.varve.client.VarveScan;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ final class VarveStoreClient implements OrderedStoreClient {
 
   @Override
   public List<Map.Entry<String, String>> scan(int thread, String from, int limit) {
-    try (var entries = client.scan(Scan.range(VarveKey.of(from), null).pageSize(limit))) {
+    try (var entries = client.scan(VarveScan.range(VarveKey.of(from), null).pageSize(limit))) {
       return entries
           .limit(limit)
           .map(entry -> Map.entry(entry.key().text(), entry.text()))

@@ -1,6 +1,6 @@
 package io.varve.bench.stores;
 
-import io.varve.model.Durability;
+import io.varve.model.api.Durability;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.IntFunction;

@@ -1,6 +1,6 @@
 package io.varve.bench.stores;
 
-import io.varve.model.Durability;
+import io.varve.model.api.Durability;
 import io.varve.storage.rocksdb.RocksDbLibrary;
 import java.util.LinkedHashMap;
 import java.util.Map;

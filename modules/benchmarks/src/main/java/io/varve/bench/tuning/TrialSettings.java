@@ -1,7 +1,7 @@
 package io.varve.bench.tuning;
 
 import io.varve.memtable.MemTableLimits;
-import io.varve.model.Durability;
+import io.varve.model.api.Durability;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.MvccSettings;

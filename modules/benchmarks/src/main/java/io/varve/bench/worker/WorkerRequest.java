@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.varve.bench.measure.RoundResult;
 import io.varve.bench.stores.ContenderKind;
-import io.varve.model.Durability;
+import io.varve.model.api.Durability;
 import java.nio.file.Path;
 
 /** What a worker is told to do: one line of JSON each, with a response of one line. */

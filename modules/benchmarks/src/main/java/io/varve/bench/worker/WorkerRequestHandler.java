@@ -6,7 +6,7 @@ import io.varve.bench.measure.RunDirectory;
 import io.varve.bench.stores.Contender;
 import io.varve.bench.stores.ContenderKind;
 import io.varve.bench.stores.Dataset;
-import io.varve.model.Durability;
+import io.varve.model.api.Durability;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.varve.cli.connection;
 
-import io.varve.client.Problem;
 import io.varve.client.UnauthenticatedException;
 import io.varve.client.UnknownOutcomeException;
 import io.varve.client.VarveException;
+import io.varve.client.VarveProblem;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
@@ -29,9 +29,9 @@ public final class ConnectionFailures {
             .map(each -> each.replaceFirst("//[^/]*@", "//")) // the URL may contain a password
             .collect(Collectors.joining(", "));
     String message = String.valueOf(failure.getMessage());
-    if (failure.code().equals(Problem.TLS_FAILED)) {
+    if (failure.code().equals(VarveProblem.TLS_FAILED)) {
       return "The TLS handshake with " + url + " failed. " + tlsRemedy(failure, connection);
-    } else if (failure.code().equals(Problem.UNEXPECTED_RESPONSE)) {
+    } else if (failure.code().equals(VarveProblem.UNEXPECTED_RESPONSE)) {
       boolean mayNeedTls = failure.status() == 400 && !connection.usesTls();
       return message + " The server is " + url + (mayNeedTls ? "; it may need https://." : ".");
     } else if (failure instanceof UnauthenticatedException && connection.isSignedIn()) {

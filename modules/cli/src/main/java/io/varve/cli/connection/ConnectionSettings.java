@@ -181,7 +181,7 @@ public record ConnectionSettings(
   private static List<URI> parse(String addresses) {
     List<URI> urls =
         Stream.of(addresses.split(",", -1)).map(String::strip).map(URI::create).toList();
-    if (urls.stream().anyMatch(url -> !url.isAbsolute() || url.getHost() == null)) {
+    if (urls.stream().anyMatch(url -> !url.isAbsolute() || url.getRawAuthority() == null)) {
       throw new CommandException(
           ExitCode.USAGE,
           "The URL of the server needs a scheme and a host, such as " + DEFAULT_URL + '.');

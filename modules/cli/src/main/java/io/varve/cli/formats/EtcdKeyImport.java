@@ -2,8 +2,8 @@ package io.varve.cli.formats;
 
 import io.varve.cli.connection.ConnectionSettings;
 import io.varve.cli.output.CommandOutput;
-import io.varve.client.NodeLimits;
 import io.varve.client.VarveOperation;
+import io.varve.client.admin.NodeLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.varve.cli.formats;
 
 import io.varve.client.ConditionalTransaction;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveCondition;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
 import io.varve.client.VarveOperation;
+import io.varve.client.VarveScan;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -47,12 +47,12 @@ public final class QueueMigration {
   public Result run() {
     long jobs = moveAll("jobs", this::moveJob);
     long deadLetters = moveAll("dead", this::moveDeadLetter);
-    return new Result(jobs, deadLetters, client.count(Scan.prefix(key("jobs", ""))));
+    return new Result(jobs, deadLetters, client.count(VarveScan.prefix(key("jobs", ""))));
   }
 
   private long moveAll(String folder, BiPredicate<String, VarveEntry> move) {
     String prefix = key(folder, "");
-    try (Stream<VarveEntry> entries = client.scan(Scan.prefix(prefix))) {
+    try (Stream<VarveEntry> entries = client.scan(VarveScan.prefix(prefix))) {
       return entries
           .filter(entry -> move.test(entry.key().text().substring(prefix.length()), entry))
           .count();

@@ -1,6 +1,6 @@
 package io.varve.cli.formats;
 
-import io.varve.client.StorePoint;
+import io.varve.client.history.StorePoint;
 import java.math.BigDecimal;
 import java.time.Clock;
 import java.time.DateTimeException;

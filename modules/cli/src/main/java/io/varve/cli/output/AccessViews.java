@@ -1,9 +1,9 @@
 package io.varve.cli.output;
 
-import io.varve.client.AccessInfo;
-import io.varve.client.CallerInfo;
-import io.varve.client.Scan;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveScan;
+import io.varve.client.admin.AccessInfo;
+import io.varve.client.admin.CallerInfo;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -49,20 +49,20 @@ public final class AccessViews {
   }
 
   /** Names each range by its prefix, if it has one. */
-  public static String ranges(List<Scan> all) {
+  public static String ranges(List<VarveScan> all) {
     return all.isEmpty()
         ? "-"
         : all.stream().map(AccessViews::range).collect(Collectors.joining(", "));
   }
 
-  private static String range(Scan range) {
+  private static String range(VarveScan range) {
     VarveKey start = range.start();
     VarveKey end = range.end();
     if (start == null && end == null) {
       return "all keys";
     }
     String first = start == null ? "" : KeyEscaping.writeLine(start.bytes());
-    return start != null && Objects.equals(Scan.prefix(start).upperBound(), end)
+    return start != null && Objects.equals(VarveScan.prefix(start).upperBound(), end)
         ? first
         : first + ".." + (end == null ? "" : KeyEscaping.writeLine(end.bytes()));
   }

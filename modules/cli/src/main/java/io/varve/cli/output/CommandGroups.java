@@ -19,7 +19,9 @@ public final class CommandGroups {
           Map.entry("Sign in and manage access", "login logout whoami access new-token"),
           Map.entry("Back up and restore", "backup restore checkpoint checkpoints verify check"),
           Map.entry("Keep or remove history", "hold holds release prune erase erasures"),
-          Map.entry("Run a server", "serve status top limits flush compact member mirror mirrors"));
+          Map.entry(
+              "Run a server",
+              "serve status top limits flush compact member mirror mirrors drop-idempotency-keys"));
 
   private CommandGroups() {}
 

@@ -1,15 +1,15 @@
 package io.varve.cli.output;
 
-import io.varve.client.CommitInfo;
-import io.varve.client.KeyDifference;
-import io.varve.client.LogEntry;
-import io.varve.client.RevertResult;
-import io.varve.client.Scan;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
-import io.varve.client.VarveVersion;
-import io.varve.client.WatchEvent;
+import io.varve.client.history.CommitInfo;
+import io.varve.client.history.KeyDifference;
+import io.varve.client.history.KeyVersion;
+import io.varve.client.history.LogEntry;
+import io.varve.client.history.RevertResult;
+import io.varve.client.watch.WatchEvent;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -129,7 +129,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
    * Creates the output for a version. On a terminal, a JSON or multi-line value is shown as its
    * changes since {@code previous}.
    */
-  static CommandOutput version(VarveVersion version, @Nullable VarveValue previous) {
+  static CommandOutput version(KeyVersion version, @Nullable VarveValue previous) {
     ObjectNode json = object().put(REVISION, version.revision());
     withValue(json, version.written())
         .put(DELETED, version.deleted())
@@ -153,7 +153,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     return List.of("REVISION", "TIME", subject, "AUTHOR", "MESSAGE");
   }
 
-  static String row(VarveVersion version, String subject) {
+  static String row(KeyVersion version, String subject) {
     return row(version.revision(), version.time(), subject, version.author(), version.message());
   }
 
@@ -192,7 +192,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
    * Creates the output for an entry and the commit that wrote the entry. {@code version} describes
    * that commit, and is null if the commit is no longer known.
    */
-  public static CommandOutput blamed(VarveEntry entry, @Nullable VarveVersion version) {
+  public static CommandOutput blamed(VarveEntry entry, @Nullable KeyVersion version) {
     ObjectNode json = keyed(entry.key()).put(REVISION, entry.revision());
     String key = KeyEscaping.writeLine(entry.key().bytes());
     if (version == null) {
@@ -336,14 +336,14 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     }
     StringBuilder text =
         new StringBuilder(of(result.tooLarge() ? json.put("tooLarge", true) : json).text());
-    for (Scan range : result.leftOut().skipped()) {
+    for (VarveScan range : result.leftOut().skipped()) {
       ObjectNode bounds = json.withArray("skipped").addObject();
       setKey(bounds, "start", range.start());
       setKey(bounds, "end", range.end());
       VarveKey start = range.start();
       text.append("\nskipped: ")
           .append(
-              start != null && range.equals(Scan.key(start))
+              start != null && range.equals(VarveScan.key(start))
                   ? KeyEscaping.writeLine(start.bytes())
                   : bounds);
     }

@@ -1,7 +1,7 @@
 package io.varve.cli.output;
 
-import io.varve.client.Problem;
 import io.varve.client.VarveException;
+import io.varve.client.VarveProblem;
 import java.io.IOException;
 import tools.jackson.core.JacksonException;
 
@@ -37,7 +37,7 @@ public enum ExitCode {
   public static ExitCode of(Throwable failure) {
     return switch (failure) {
       case CommandException own -> own.exitCode();
-      case VarveException e when e.code().equals(Problem.NO_TOKEN) && !e.retryable() -> USAGE;
+      case VarveException e when e.code().equals(VarveProblem.NO_TOKEN) && !e.retryable() -> USAGE;
       case VarveException e -> ofStatus(e.status());
       // An IOException here concerns a file or the output, because a failed call is a
       // VarveException.

@@ -1,8 +1,8 @@
 package io.varve.cli.output;
 
 import io.varve.client.EntryReader;
-import io.varve.client.Scan;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveScan;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -47,7 +47,7 @@ public final class FolderLister {
     this.reader = reader;
     this.depth = depth;
     this.start = prefix;
-    this.end = Scan.prefix(prefix).upperBound();
+    this.end = VarveScan.prefix(prefix).upperBound();
   }
 
   /**
@@ -61,8 +61,8 @@ public final class FolderLister {
   }
 
   /** Reads the keys and folders lazily. */
-  public Stream<VarveKey> read(Function<Scan, List<Scan>> readable) {
-    Iterator<Scan> parts = readable.apply(Scan.range(start, end)).iterator();
+  public Stream<VarveKey> read(Function<VarveScan, List<VarveScan>> readable) {
+    Iterator<VarveScan> parts = readable.apply(VarveScan.range(start, end)).iterator();
     isExhausted = true;
     return Stream.generate(() -> nextPage(parts))
         .takeWhile(page -> !page.isEmpty())
@@ -73,12 +73,12 @@ public final class FolderLister {
    * Goes on to the next readable part when a part has ended. A folder that has several parts is
    * listed once.
    */
-  private Set<VarveKey> nextPage(Iterator<Scan> parts) {
+  private Set<VarveKey> nextPage(Iterator<VarveScan> parts) {
     Set<VarveKey> rows = nextPage();
     while (rows.isEmpty() && parts.hasNext()) {
       parts
           .next()
-          .intersection(Scan.range(start, null))
+          .intersection(VarveScan.range(start, null))
           .ifPresent(
               rest -> {
                 start = rest.start();
@@ -96,7 +96,8 @@ public final class FolderLister {
     if (isExhausted) {
       return rows;
     }
-    List<VarveKey> page = reader.keys(Scan.range(start, end).pageSize(PAGE)).limit(PAGE).toList();
+    List<VarveKey> page =
+        reader.keys(VarveScan.range(start, end).pageSize(PAGE)).limit(PAGE).toList();
     for (VarveKey key : page) {
       byte[] bytes = key.bytes();
       int length = folderLength(bytes);

@@ -1,6 +1,6 @@
 package io.varve.cli.output;
 
-import io.varve.client.Problem;
+import io.varve.client.VarveProblem;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -18,7 +18,7 @@ public final class NearestCommand {
   private NearestCommand() {}
 
   /** Returns a line for each suggestion; none for other problems. */
-  public static List<String> after(Problem problem, ParseResult parsed) {
+  public static List<String> after(VarveProblem problem, ParseResult parsed) {
     ParseResult command = parsed.subcommand();
     List<String> lines = new ArrayList<>();
     if (command == null || !(problem.members().get("oldestRevision") instanceof Number oldest)) {

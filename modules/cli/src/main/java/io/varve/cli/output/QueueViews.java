@@ -1,9 +1,9 @@
 package io.varve.cli.output;
 
-import io.varve.client.JobInfo;
-import io.varve.client.LockStatus;
-import io.varve.client.QueueStatus;
-import io.varve.client.VarveLock;
+import io.varve.client.lock.LockStatus;
+import io.varve.client.lock.VarveLock;
+import io.varve.client.queue.JobInfo;
+import io.varve.client.queue.QueueStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.varve.cli.output;
 
-import io.varve.client.KeyDifference;
-import io.varve.client.Revert;
-import io.varve.client.RevertResult;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveScan;
+import io.varve.client.history.KeyDifference;
+import io.varve.client.history.RevertResult;
+import io.varve.client.history.VarveRevert;
 import java.io.PrintStream;
 import java.time.InstantSource;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.Objects;
 
 /** Tells the user what a revert would change, by reads and dry runs. */
 public record RevertPreview(
-    VarveClient client, Revert revert, PrintStream err, InstantSource clock) {
+    VarveClient client, VarveRevert revert, PrintStream err, InstantSource clock) {
   private static final int MAX_LINES_PER_KEY = 12;
   private static final int MAX_LINE_CHARACTERS = 200;
 
@@ -23,10 +23,10 @@ public record RevertPreview(
    * Warns if the revert writes values in the {@code secret} ranges, and returns the number of these
    * values.
    */
-  public long warnOfOlderSecrets(List<Scan> secret) {
-    Scan reverted = Objects.requireNonNullElse(revert.range(), Scan.all());
+  public long warnOfOlderSecrets(List<VarveScan> secret) {
+    VarveScan reverted = Objects.requireNonNullElse(revert.range(), VarveScan.all());
     long total = 0;
-    for (Scan range : secret) {
+    for (VarveScan range : secret) {
       long count = range.intersection(reverted).map(this::countWrittenValues).orElse(0L);
       if (count > 0) {
         err.println(
@@ -41,7 +41,7 @@ public record RevertPreview(
     return total;
   }
 
-  private long countWrittenValues(Scan range) {
+  private long countWrittenValues(VarveScan range) {
     try {
       RevertResult plan = client.revert(revert.within(range).skippingMissing().forced().asDryRun());
       return plan.added() + plan.changed();

@@ -1,12 +1,12 @@
 package io.varve.cli.output;
 
-import io.varve.client.CallerInfo;
-import io.varve.client.KeyDifference;
-import io.varve.client.Scan;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
-import io.varve.client.VarveVersion;
+import io.varve.client.admin.CallerInfo;
+import io.varve.client.history.KeyDifference;
+import io.varve.client.history.KeyVersion;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param hidden the secret ranges; empty if the user has asked to reveal them
  */
-public record Secrets(List<Scan> hidden) {
+public record Secrets(List<VarveScan> hidden) {
   private static final String SECRET = "secret";
 
   /** The option that shows secrets. */
@@ -34,7 +34,7 @@ public record Secrets(List<Scan> hidden) {
   }
 
   public boolean hides(VarveKey key) {
-    return hidden.stream().anyMatch(range -> range.intersection(Scan.key(key)).isPresent());
+    return hidden.stream().anyMatch(range -> range.intersection(VarveScan.key(key)).isPresent());
   }
 
   public CommandOutput entry(VarveEntry entry) {
@@ -50,7 +50,7 @@ public record Secrets(List<Scan> hidden) {
    * Creates the output for a version. On a terminal, a JSON or multi-line value is shown as its
    * changes since {@code previous}.
    */
-  public CommandOutput version(VarveKey key, VarveVersion version, @Nullable VarveValue previous) {
+  public CommandOutput version(VarveKey key, KeyVersion version, @Nullable VarveValue previous) {
     CommandOutput plain = CommandOutput.version(version, previous);
     return hides(key) && !version.deleted()
         ? new CommandOutput(masked(plain.json()), CommandOutput.row(version, "(secret changed)"))

@@ -1,7 +1,7 @@
 package io.varve.cli.output;
 
 import com.google.errorprone.annotations.FormatMethod;
-import io.varve.client.HotKey;
+import io.varve.client.admin.HotKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

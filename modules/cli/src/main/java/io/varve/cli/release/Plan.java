@@ -2,13 +2,13 @@ package io.varve.cli.release;
 
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.Secrets;
-import io.varve.client.KeyDifference;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
-import io.varve.client.VarveVersion;
+import io.varve.client.history.KeyDifference;
+import io.varve.client.history.KeyVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +93,7 @@ public record Plan(long revision, List<KeyDifference> differences) {
       CommandOutput shown = secrets.difference(difference);
       listed.add(shown.json());
       text.add(shown.pretty().get());
-      for (VarveVersion last : client.history(difference.key(), 1, revision + 1).versions()) {
+      for (KeyVersion last : client.history(difference.key(), 1, revision + 1).versions()) {
         if (last.message() == null || !last.message().startsWith(MARK)) {
           ((ObjectNode) shown.json())
               .putObject("editedByHand")

@@ -5,16 +5,16 @@ import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.Secrets;
 import io.varve.cli.release.Tally.Answer;
-import io.varve.client.CallerInfo;
-import io.varve.client.LogEntry;
-import io.varve.client.Revert;
-import io.varve.client.Scan;
-import io.varve.client.StorePoint;
 import io.varve.client.UnknownOutcomeException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
-import io.varve.client.VarveReports;
+import io.varve.client.VarveScan;
+import io.varve.client.admin.CallerInfo;
+import io.varve.client.history.LogEntry;
+import io.varve.client.history.StorePoint;
+import io.varve.client.history.VarveRevert;
+import io.varve.client.report.VarveReports;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.HttpURLConnection;
@@ -48,7 +48,7 @@ public final class Rollout {
   private static final int MAX_MESSAGE_BYTES = 256;
 
   private final VarveClient client;
-  private final Scan scope;
+  private final VarveScan scope;
   private final RolloutOptions options;
   private final PrintStream err;
   private final String connection;
@@ -73,7 +73,11 @@ public final class Rollout {
    * printed command reaches the same server.
    */
   public Rollout(
-      VarveClient client, Scan scope, RolloutOptions options, PrintStream err, String connection) {
+      VarveClient client,
+      VarveScan scope,
+      RolloutOptions options,
+      PrintStream err,
+      String connection) {
     this.client = client;
     this.scope = scope;
     this.options = options;
@@ -86,7 +90,7 @@ public final class Rollout {
     if (options.waits) {
       judges = judges();
     }
-    Scan tagged = options.movedTag == null ? scope : rangeOfTag(options.movedTag);
+    VarveScan tagged = options.movedTag == null ? scope : rangeOfTag(options.movedTag);
     Thread onSignal = new Thread(this::sayFarewell, "rollout-interrupted");
     Runtime.getRuntime().addShutdownHook(onSignal);
     try {
@@ -126,7 +130,7 @@ public final class Rollout {
             .map(VarveReports.Received::caller)
             .distinct()
             .toList();
-    CallerInfo writer = client.caller();
+    CallerInfo writer = client.admin().caller();
     if (writer.id().isEmpty()) {
       return Set.of(writer.author());
     } else if (options.judges.isEmpty()
@@ -144,10 +148,10 @@ public final class Rollout {
   /**
    * Returns the prefix of the tag that covers the scope, or the scope's own prefix for a new tag.
    */
-  private Scan rangeOfTag(String name) {
+  private VarveScan rangeOfTag(String name) {
     try {
       VarveKey prefix = client.tags(scope).get(name).prefix();
-      return prefix == null ? Scan.all() : Scan.prefix(prefix);
+      return prefix == null ? VarveScan.all() : VarveScan.prefix(prefix);
     } catch (VarveException e) {
       if (scope.prefix() == null || !e.code().equals("TAG_NOT_FOUND")) {
         throw e;
@@ -236,12 +240,12 @@ public final class Rollout {
    */
   private long lastChange(String prefix, long newest) {
     return scope
-        .intersection(Scan.prefix(prefix))
+        .intersection(VarveScan.prefix(prefix))
         .map(range -> lastChange(range, newest))
         .orElse(0L);
   }
 
-  private long lastChange(Scan range, long newest) {
+  private long lastChange(VarveScan range, long newest) {
     return client
         .logWithRenewals(range.pageSize(2))
         .mapToLong(LogEntry::revision)
@@ -277,7 +281,7 @@ public final class Rollout {
    * An instance may have skipped this revision for a later revision, so its answer counts only if
    * there is no later revision.
    */
-  private ExitCode accept(long revision, Scan tagged) {
+  private ExitCode accept(long revision, VarveScan tagged) {
     long last = lastChange(tagged, Long.MAX_VALUE);
     if (last > revision) {
       story.add(
@@ -294,7 +298,7 @@ public final class Rollout {
   }
 
   private void revert(long revision) throws InterruptedException {
-    Revert undo = Revert.commit(revision).within(scope);
+    VarveRevert undo = VarveRevert.commit(revision).within(scope);
     long reverted;
     try {
       reverted =
@@ -314,7 +318,7 @@ public final class Rollout {
     farewell.set("");
     json.put("revertedAs", reverted);
     story.add("reverted as revision " + reverted);
-    var secrets = new Secrets(client.caller().secrets());
+    var secrets = new Secrets(client.admin().caller().secrets());
     if (client
         .changes(reverted, scope)
         .anyMatch(each -> each.after() != null && secrets.hides(each.key()))) {

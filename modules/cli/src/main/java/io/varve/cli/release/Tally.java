@@ -1,7 +1,7 @@
 package io.varve.cli.release;
 
-import io.varve.client.Report;
-import io.varve.client.VarveReports;
+import io.varve.client.report.VarveReport;
+import io.varve.client.report.VarveReports;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ final class Tally {
   private static final int SHOWN_DETAILS = 3;
 
   private final Set<String> judges;
-  private final Function<Report, OptionalLong> awaited;
+  private final Function<VarveReport, OptionalLong> awaited;
   private final Map<List<String>, Vote> votes = new HashMap<>();
   private boolean isComplete;
 
@@ -47,7 +47,7 @@ final class Tally {
    * @param awaited returns the revision that an instance must have examined, or nothing if the
    *     change does not concern the instance
    */
-  Tally(Set<String> judges, Function<Report, OptionalLong> awaited) {
+  Tally(Set<String> judges, Function<VarveReport, OptionalLong> awaited) {
     this.judges = judges;
     this.awaited = awaited;
   }
@@ -63,16 +63,16 @@ final class Tally {
     }
   }
 
-  private void add(String caller, Report report, long revision) {
+  private void add(String caller, VarveReport report, long revision) {
     List<String> instance = List.of(caller, report.instance());
     boolean hasExamined = report.revision() >= revision;
     Long applied = report.appliedRevision();
-    boolean hasFailedToStart = report.state() == Report.State.REJECTED && applied == null;
-    if (report.state() == Report.State.STOPPED || (hasFailedToStart && !hasExamined)) {
+    boolean hasFailedToStart = report.state() == VarveReport.State.REJECTED && applied == null;
+    if (report.state() == VarveReport.State.STOPPED || (hasFailedToStart && !hasExamined)) {
       votes.computeIfPresent(instance, (_, vote) -> vote.answer == Answer.SILENT ? null : vote);
     } else if (!hasExamined) {
       votes.put(instance, new Vote(caller, Answer.SILENT, report.instance()));
-    } else if (report.state() == Report.State.REJECTED
+    } else if (report.state() == VarveReport.State.REJECTED
         && applied != null
         && applied >= revision
         && applied < report.revision()) {

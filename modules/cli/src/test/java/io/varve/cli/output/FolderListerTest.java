@@ -3,9 +3,9 @@ package io.varve.cli.output;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.EntryReader;
-import io.varve.client.Scan;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveKey;
+import io.varve.client.VarveScan;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
@@ -29,7 +29,7 @@ final class FolderListerTest {
     private int requests;
 
     @Override
-    public Stream<VarveKey> keys(Scan scan) {
+    public Stream<VarveKey> keys(VarveScan scan) {
       requests++;
       return all.stream()
           .filter(key -> scan.start() == null || key.compareTo(scan.start()) >= 0)
@@ -42,12 +42,12 @@ final class FolderListerTest {
     }
 
     @Override
-    public Stream<VarveEntry> scan(Scan scan) {
+    public Stream<VarveEntry> scan(VarveScan scan) {
       throw new UnsupportedOperationException();
     }
 
     @Override
-    public long count(Scan range) {
+    public long count(VarveScan range) {
       throw new UnsupportedOperationException();
     }
   }

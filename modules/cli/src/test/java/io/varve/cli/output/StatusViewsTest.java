@@ -2,8 +2,8 @@ package io.varve.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.client.HotKey;
 import io.varve.client.VarveKey;
+import io.varve.client.admin.HotKey;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;

@@ -7,7 +7,7 @@ import io.varve.cluster.peer.PeerClient;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;

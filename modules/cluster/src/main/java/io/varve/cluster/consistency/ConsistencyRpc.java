@@ -6,7 +6,7 @@ import io.varve.cluster.model.Member;
 import io.varve.cluster.peer.PeerMethod;
 import io.varve.cluster.proto.StoreRequest;
 import io.varve.model.PathRedactor;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;

@@ -12,7 +12,7 @@ import io.varve.cluster.proto.PeerCall;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.replica.DivergenceMarker;
 import io.varve.cluster.replica.ReplicatedStore;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.Replica;
 import java.io.IOException;
 import java.io.InterruptedIOException;

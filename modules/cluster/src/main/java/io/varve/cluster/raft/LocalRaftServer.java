@@ -14,7 +14,7 @@ import io.varve.cluster.peer.PeerServices;
 import io.varve.cluster.peer.PeerStream;
 import io.varve.cluster.peer.RpcExecutorSupplier;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;

@@ -2,9 +2,9 @@ package io.varve.cluster.replica;
 
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.raft.DurableFiles;
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

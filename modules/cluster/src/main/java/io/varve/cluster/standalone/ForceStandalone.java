@@ -11,9 +11,9 @@ import io.varve.cluster.replica.DivergenceMarker;
 import io.varve.cluster.replica.Quarantine;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.log.LogReplication;
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.Replica;
 import java.io.IOException;
@@ -64,7 +64,7 @@ public final class ForceStandalone {
    * Reads the Raft log of a node.
    *
    * @param directory the directory of the log, see {@link ClusterSettings#directory}
-   * @throws io.varve.model.StoreException {@code STORAGE_IO} if the log cannot be read
+   * @throws io.varve.model.api.StoreException {@code STORAGE_IO} if the log cannot be read
    */
   public ForceStandalone(Path directory) {
     this.directory = directory;
@@ -132,7 +132,7 @@ public final class ForceStandalone {
    *
    * @param opening opens the store as a member of a cluster
    * @param acceptsDataLoss whether a store that awaits a repair may leave
-   * @throws io.varve.model.StoreException {@code STORE_UNAVAILABLE} if the store may not leave
+   * @throws io.varve.model.api.StoreException {@code STORE_UNAVAILABLE} if the store may not leave
    */
   public void run(Function<? super LogReplication, MvccStore> opening, boolean acceptsDataLoss) {
     LogReplication localOnly = own -> own;

@@ -1,7 +1,7 @@
 package io.varve.cluster.standalone;
 
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.store.DataDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;

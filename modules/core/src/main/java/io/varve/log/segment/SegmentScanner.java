@@ -5,7 +5,7 @@ import io.varve.log.codec.LogRecordCodec;
 import io.varve.log.codec.RecordBatch;
 import io.varve.log.file.LogFile;
 import io.varve.log.file.LogFiles;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

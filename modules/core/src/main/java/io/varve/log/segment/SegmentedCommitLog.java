@@ -12,7 +12,7 @@ import io.varve.log.SegmentReport;
 import io.varve.log.codec.BatchCodec;
 import io.varve.log.file.LogFiles;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

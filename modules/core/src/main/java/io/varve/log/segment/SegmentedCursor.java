@@ -8,7 +8,7 @@ import io.varve.log.codec.RecordBatch;
 import io.varve.log.file.LogFile;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import io.varve.model.AccessErrors;
 import io.varve.model.Key;
 import io.varve.model.MirrorErrors;
 import io.varve.model.MirroredRange;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.varve.model.status;
 
-import io.varve.model.Durability;
 import io.varve.model.Revision;
 import io.varve.model.StoreId;
+import io.varve.model.api.Durability;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package io.varve.mvcc.gc;
 
 import io.varve.log.codec.VersionValueCodec;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.capacity.HeapShare;
 import io.varve.model.history.RangeMap;
 import io.varve.mvcc.index.ChangeIndex;

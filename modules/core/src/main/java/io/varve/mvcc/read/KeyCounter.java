@@ -2,7 +2,7 @@ package io.varve.mvcc.read;
 
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.schema.TableState;
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.SafePoints;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.varve.memtable.MemTable;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.StorageIterator;
 import java.time.Instant;

@@ -3,8 +3,8 @@ package io.varve.mvcc.read;
 import io.varve.log.CommitLog;
 import io.varve.log.LogCursor;
 import io.varve.log.LogRecord;
-import io.varve.model.ErrorCode;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 
 /**
  * Determines from the log whether the keys are the same at two revisions. They can be the same,

@@ -9,8 +9,8 @@ import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Invariant;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
+import io.varve.model.api.StoreException;
 import io.varve.model.capacity.CallerShare;
 import io.varve.model.capacity.IdempotencyAccount;
 import io.varve.model.capacity.TableUsage;
@@ -21,6 +21,7 @@ import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Collection;
@@ -31,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +73,15 @@ public final class IdempotencyTable {
   private static final int STEP_ROWS = 1_000;
 
   private static final long LONGEST_RETRY_MS = 3_600_000;
+
+  /**
+   * The id of the record that orders a drop, and holds the time up to which records are dropped. As
+   * an idempotency record, the order reaches every node through the log.
+   */
+  private static final IdempotencyId DROP_ORDER = IdempotencyId.of("varve", "drop");
+
+  /** How long a node may be away and still follow an order. */
+  private static final Duration DROP_ORDER_KEEP = Duration.ofDays(1);
 
   private final StorageService storage;
   private final InstantSource clock;
@@ -116,6 +127,17 @@ public final class IdempotencyTable {
 
   /** The ranges of lost commits, whose idempotency records are ignored. */
   private volatile List<LostRevisions> lostRanges = List.of();
+
+  @GuardedBy("writing")
+  private Drop drop = new Drop(0, null, 0);
+
+  /**
+   * The progress of the drop that the commit {@code revision} has ordered.
+   *
+   * @param nextRow the row at which the next step begins, or null at the end
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Drop(long revision, byte @Nullable [] nextRow, long dropped) {}
 
   private record Total(long count, long bytes) {
     static final Total NONE = new Total(0, 0);
@@ -433,14 +455,9 @@ public final class IdempotencyTable {
     try (var rows = new MeteredIterator(storage.iterate(ColumnFamily.META, ROW_PREFIX))) {
       StorageBatch changed = new StorageBatch();
       rows.seek(from);
-      for (int read = 0;
-          read < STEP_ROWS
-              && StoreMeta.hasPrefix(rows, ROW_PREFIX)
-              && (read == 0 || !rows.isStepFull());
-          read++, rows.next()) {
-        IdempotencyId id =
-            IdempotencyId.read(ByteBuffer.wrap(rows.key(), ROW_PREFIX.length, IdempotencyId.BYTES));
-        CommittedIdempotencyRecord stored = IdempotencyRecordCodec.decodeRow(id, rows.value());
+      for (int read = 0; isInStep(rows, read); read++, rows.next()) {
+        CommittedIdempotencyRecord stored = decode(rows);
+        IdempotencyId id = stored.record().id();
         byte[] content = redaction.apply(stored.record().content());
         if (!Arrays.equals(content, stored.record().content())) {
           Invariant.check(
@@ -463,6 +480,92 @@ public final class IdempotencyTable {
     } finally {
       writing.unlock();
     }
+  }
+
+  /** Returns the record whose commit orders all nodes to drop the records above an age. */
+  public IdempotencyRecord newDropOrder(Duration age) {
+    CommittedIdempotencyRecord earlier = find(DROP_ORDER);
+    long upToMs =
+        Math.max(
+            clock.millis() - age.toMillis(),
+            earlier == null ? Long.MIN_VALUE : longOf(earlier.record().content()));
+    return IdempotencyRecord.of(DROP_ORDER, DROP_ORDER_KEEP, StoreMeta.longs(upToMs));
+  }
+
+  /**
+   * Continues the drop of the newest order that has been flushed. All records before that order
+   * have rows. Permanent records always stay.
+   *
+   * @param mayDrop tells by its content whether the order covers a record
+   * @param maxSteps how many steps of 1,000 rows this call may take
+   * @return the number of records that this node has dropped for the order so far
+   */
+  public long continueDrop(Predicate<byte[]> mayDrop, int maxSteps) {
+    long dropped = 0;
+    boolean isDone = false;
+    for (int step = 0; step < maxSteps && !isDone; step++) {
+      writing.lock();
+      try {
+        CommittedIdempotencyRecord order = findRow(DROP_ORDER);
+        if (order == null) {
+          return dropped;
+        }
+        if (order.revision() != drop.revision()) {
+          drop = new Drop(order.revision(), ROW_PREFIX, 0);
+        }
+        byte[] from = drop.nextRow();
+        if (from != null) {
+          drop = dropStep(order, from, mayDrop);
+        }
+        dropped = drop.dropped();
+        isDone = drop.nextRow() == null;
+      } finally {
+        writing.unlock();
+      }
+    }
+    return dropped;
+  }
+
+  @GuardedBy("writing")
+  private Drop dropStep(CommittedIdempotencyRecord order, byte[] from, Predicate<byte[]> mayDrop) {
+    long upToMs = longOf(order.record().content());
+    try (var rows = new MeteredIterator(storage.iterate(ColumnFamily.META, ROW_PREFIX))) {
+      StorageBatch deletes = new StorageBatch();
+      Total before = readTotal();
+      Total next = before;
+      AccountTotals charged = readAccounts(before);
+      rows.seek(from);
+      for (int read = 0; isInStep(rows, read); read++, rows.next()) {
+        CommittedIdempotencyRecord stored = decode(rows);
+        if (stored.revision() < order.revision()
+            && stored.timeMs() <= upToMs
+            && stored.record().keepMs() != Long.MAX_VALUE
+            && mayDrop.test(stored.record().content())) {
+          deletes.delete(ColumnFamily.META, rowKey(stored.record().id()));
+          deletes.delete(ColumnFamily.META, endKey(stored));
+          charged.remove(stored);
+          next = next.plus(new Total(-1, -bytesOf(stored.record())));
+        }
+      }
+      write(deletes, next, charged, !deletes.isEmpty());
+      expiredBytes.addAndGet(before.bytes() - next.bytes());
+      return new Drop(
+          order.revision(),
+          StoreMeta.hasPrefix(rows, ROW_PREFIX) ? rows.key() : null,
+          drop.dropped() + before.count() - next.count());
+    }
+  }
+
+  private static boolean isInStep(MeteredIterator rows, int read) {
+    return read < STEP_ROWS
+        && StoreMeta.hasPrefix(rows, ROW_PREFIX)
+        && (read == 0 || !rows.isStepFull());
+  }
+
+  private static CommittedIdempotencyRecord decode(MeteredIterator row) {
+    return IdempotencyRecordCodec.decodeRow(
+        IdempotencyId.read(ByteBuffer.wrap(row.key(), ROW_PREFIX.length, IdempotencyId.BYTES)),
+        row.value());
   }
 
   /** Removes expired idempotency records and returns how many. */

@@ -1,7 +1,7 @@
 package io.varve.storage.rocksdb;
 
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;

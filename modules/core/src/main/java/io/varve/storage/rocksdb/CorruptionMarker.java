@@ -1,7 +1,7 @@
 package io.varve.storage.rocksdb;
 
-import io.varve.model.ErrorCode;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.varve.storage.rocksdb;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

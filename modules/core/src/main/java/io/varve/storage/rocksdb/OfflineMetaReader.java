@@ -1,6 +1,6 @@
 package io.varve.storage.rocksdb;
 
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.storage.ColumnFamily;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.varve.storage.rocksdb;
 
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.storage.StorageFile;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;

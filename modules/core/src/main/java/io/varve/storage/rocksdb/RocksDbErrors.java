@@ -1,7 +1,7 @@
 package io.varve.storage.rocksdb;
 
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,9 +1,9 @@
 package io.varve.storage.rocksdb;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.status.StorageStats;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.FirstCorruption;

@@ -1,8 +1,8 @@
 package io.varve.txn.bulk;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.status.EngineTickers;
 import io.varve.model.status.StoreStatus;
 import io.varve.mvcc.MvccStore;

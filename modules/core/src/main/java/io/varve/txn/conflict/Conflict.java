@@ -2,8 +2,8 @@ package io.varve.txn.conflict;
 
 import io.varve.model.Key;
 import io.varve.model.Revision;
-import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.schema.Expiry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

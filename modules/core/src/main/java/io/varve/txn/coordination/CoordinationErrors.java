@@ -1,8 +1,8 @@
 package io.varve.txn.coordination;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 
 /** The errors of locks and queues. */
 public final class CoordinationErrors {

@@ -6,7 +6,7 @@ import io.varve.log.codec.FieldWriter;
 import io.varve.model.Key;
 import io.varve.model.LimitErrors;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.capacity.CallerQuota;
 import io.varve.model.capacity.HeapShare;
 import io.varve.model.status.StoreState;

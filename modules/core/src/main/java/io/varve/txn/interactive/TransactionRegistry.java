@@ -1,15 +1,15 @@
 package io.varve.txn.interactive;
 
 import io.varve.model.CommittedIdempotencyRecord;
-import io.varve.model.Durability;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.LimitErrors;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
 import io.varve.model.TransactionErrors;
+import io.varve.model.api.Durability;
+import io.varve.model.api.StoreException;
 import io.varve.model.capacity.CallerShare;
 import io.varve.model.capacity.IdempotencyAccount;
 import io.varve.model.capacity.TableUsage;

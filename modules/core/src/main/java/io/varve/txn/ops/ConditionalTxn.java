@@ -1,7 +1,6 @@
 package io.varve.txn.ops;
 
 import io.varve.model.Entry;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
@@ -11,6 +10,7 @@ import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
+import io.varve.model.api.ErrorCode;
 import io.varve.txn.WriteView;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
 import io.varve.txn.coordination.CoordinationErrors;

@@ -1,11 +1,11 @@
 package io.varve.txn.options;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.LimitErrors;
-import io.varve.model.StoreException;
 import io.varve.model.Value;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 
 /**
  * The limits of a transaction, and of all transactions together.

@@ -3,11 +3,11 @@ package io.varve.log.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.model.CommittedIdempotencyRecord;
-import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
-import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

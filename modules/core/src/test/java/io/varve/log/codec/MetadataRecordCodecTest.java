@@ -4,14 +4,14 @@ import static io.varve.log.codec.TestCommits.encode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.LogRecord;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.MirroredRange;
 import io.varve.model.Revision;
-import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.Cutoff;
 import io.varve.model.history.Hold;
 import io.varve.model.history.PruneOrder;

@@ -3,8 +3,8 @@ package io.varve.log.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreFailure;
+import io.varve.model.api.ErrorCode;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;

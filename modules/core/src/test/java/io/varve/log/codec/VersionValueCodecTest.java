@@ -2,11 +2,11 @@ package io.varve.log.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.RandomBytes;
-import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.Value;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.util.HexFormat;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.log.LogIdentity;
 import io.varve.log.file.LogDirectory.Claim;
-import io.varve.model.ErrorCode;
-import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

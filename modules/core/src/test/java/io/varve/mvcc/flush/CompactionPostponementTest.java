@@ -3,10 +3,10 @@ package io.varve.mvcc.flush;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.Write;
-import io.varve.model.Durability;
 import io.varve.model.Key;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
-import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.SafePoints;
 import io.varve.mvcc.gc.GcSafePoint;
 import io.varve.mvcc.schema.StoreFormat;

@@ -2,9 +2,9 @@ package io.varve.mvcc.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
+import io.varve.model.api.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.varve.mvcc.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
+import io.varve.model.api.ErrorCode;
 import io.varve.model.history.Hold;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;

@@ -3,12 +3,12 @@ package io.varve.mvcc.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.LogRecord;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
+import io.varve.model.api.ErrorCode;
 import io.varve.model.history.Hold;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;

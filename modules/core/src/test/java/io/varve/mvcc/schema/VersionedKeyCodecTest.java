@@ -2,13 +2,13 @@ package io.varve.mvcc.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.RandomBytes;
 import io.varve.model.Revision;
-import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;

@@ -7,8 +7,8 @@ import static io.varve.storage.rocksdb.RocksDbTestStore.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreFailure;
+import io.varve.model.api.ErrorCode;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;
 import java.io.IOException;

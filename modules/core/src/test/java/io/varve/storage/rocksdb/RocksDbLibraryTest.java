@@ -2,8 +2,8 @@ package io.varve.storage.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.StoreFailure;
+import io.varve.model.api.ErrorCode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.offset;
 import static org.assertj.core.api.Assertions.within;
 
 import io.varve.log.Write;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.TransactionErrors;
 import io.varve.model.Value;
+import io.varve.model.api.ErrorCode;
 import io.varve.txn.options.TransactionLimits;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,14 +7,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.log.Write;
 import io.varve.log.segment.ControlledLogs;
-import io.varve.model.Durability;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.txn.ControlledManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.TransactionSettings;

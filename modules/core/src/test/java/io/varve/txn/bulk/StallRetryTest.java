@@ -2,10 +2,10 @@ package io.varve.txn.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.ErrorCode;
 import io.varve.model.LimitErrors;
-import io.varve.model.StoreException;
 import io.varve.model.StoreFailure;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;

@@ -3,11 +3,11 @@ package io.varve.txn.interactive;
 import static io.varve.txn.ControlledManager.SERIALIZABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.Durability;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
-import io.varve.model.StoreException;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.txn.ControlledManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.TransactionState;

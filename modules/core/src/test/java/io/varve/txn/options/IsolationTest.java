@@ -2,15 +2,15 @@ package io.varve.txn.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.Durability;
 import io.varve.model.Entry;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
-import io.varve.model.StoreException;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.storage.rocksdb.NoLeaks;
 import io.varve.txn.CommitResult;
 import io.varve.txn.ReadPoint;

@@ -3,7 +3,7 @@ package io.varve.txn.simulation;
 import io.varve.log.file.LogDirectory;
 import io.varve.log.segment.HookedLogs;
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.model.status.StorageStats;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedRowWriter;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.varve.log.LogRetention;
-import io.varve.model.Durability;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.Revision;
-import io.varve.model.StoreException;
 import io.varve.model.Value;
+import io.varve.model.api.Durability;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.Retention;
 import io.varve.model.status.LostRevisions;
 import io.varve.model.status.StoreState;

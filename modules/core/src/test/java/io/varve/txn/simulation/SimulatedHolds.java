@@ -3,10 +3,10 @@ package io.varve.txn.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.LogRecord;
-import io.varve.model.ErrorCode;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreId;
+import io.varve.model.api.ErrorCode;
 import io.varve.model.history.Hold;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,7 +3,6 @@ package io.varve.txn.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.model.Entry;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
@@ -12,6 +11,7 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.Value;
+import io.varve.model.api.ErrorCode;
 import io.varve.model.history.Change;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.Write;
 import io.varve.model.Entry;
-import io.varve.model.ErrorCode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.Value;
+import io.varve.model.api.ErrorCode;
 import io.varve.model.history.DiffPage;
 import io.varve.model.history.Difference;
 import io.varve.model.history.RevertSummary;

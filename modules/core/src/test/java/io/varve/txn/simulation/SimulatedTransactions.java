@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.Write;
 import io.varve.model.Entry;
-import io.varve.model.ErrorCode;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
@@ -15,6 +14,7 @@ import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.StoreFailure;
 import io.varve.model.Value;
+import io.varve.model.api.ErrorCode;
 import io.varve.txn.CommitResult;
 import io.varve.txn.Executed;
 import io.varve.txn.ReadPoint;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
-import io.varve.model.Durability;
-import io.varve.model.ErrorCode;
 import io.varve.model.KeyRange;
-import io.varve.model.StoreException;
 import io.varve.model.StoreId;
+import io.varve.model.api.Durability;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.ClockError;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.SafePoints;

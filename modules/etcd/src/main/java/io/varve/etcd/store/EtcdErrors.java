@@ -2,7 +2,7 @@ package io.varve.etcd.store;
 
 import io.varve.etcd.model.EtcdError;
 import io.varve.etcd.model.EtcdException;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -9,7 +9,7 @@ import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.read.Snapshot;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.varve.evm.rpc;
 
 import io.varve.model.StoreErrors;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

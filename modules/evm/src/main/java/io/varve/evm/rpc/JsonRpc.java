@@ -1,6 +1,6 @@
 package io.varve.evm.rpc;
 
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,8 +74,8 @@ public final class JsonRpc {
    *
    * @return the JSON of the response, in parts to be sent in order; empty if all calls are
    *     notifications
-   * @throws io.varve.model.StoreException if the host refuses the request; then none of its calls
-   *     has run
+   * @throws io.varve.model.api.StoreException if the host refuses the request; then none of its
+   *     calls has run
    */
   public List<byte[]> handle(byte[] body, RpcRequestContext host) {
     Request request = parse(body, host);

@@ -1,7 +1,7 @@
 package io.varve.evm.rpc;
 
 import io.varve.evm.ChainException;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.varve.evm.ChainException;
 import io.varve.evm.model.Word;
-import io.varve.model.ErrorCode;
-import io.varve.model.StoreException;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

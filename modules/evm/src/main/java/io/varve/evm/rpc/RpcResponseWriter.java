@@ -3,7 +3,7 @@ package io.varve.evm.rpc;
 import io.varve.evm.model.Address;
 import io.varve.evm.model.Data;
 import io.varve.evm.model.Word;
-import io.varve.model.StoreException;
+import io.varve.model.api.StoreException;
 import java.io.ByteArrayOutputStream;
 import java.util.Collection;
 import java.util.Iterator;

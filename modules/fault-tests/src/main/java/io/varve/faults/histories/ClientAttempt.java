@@ -1,19 +1,17 @@
 package io.varve.faults.histories;
 
-import io.varve.client.ClientTransaction;
-import io.varve.client.ClientTransactionOptions;
 import io.varve.client.CommitOutcome;
 import io.varve.client.ConditionalTransaction;
-import io.varve.client.ConditionalTransactionResult;
 import io.varve.client.OperationResults;
-import io.varve.client.Scan;
+import io.varve.client.TransactionOptions;
 import io.varve.client.UnknownOutcomeException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveCondition;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
-import io.varve.client.VarveIsolation;
 import io.varve.client.VarveOperation;
+import io.varve.client.VarveScan;
+import io.varve.client.VarveTransaction;
 import io.varve.faults.histories.Attempt.Completion;
 import io.varve.faults.histories.Attempt.Via;
 import io.varve.faults.histories.Step.Kind;
@@ -46,12 +44,13 @@ final class ClientAttempt {
   }
 
   Completion run(Via via, String isolation) {
-    var writing = ClientTransactionOptions.DEFAULT.isolation(VarveIsolation.valueOf(isolation));
+    var writing =
+        TransactionOptions.DEFAULT.isolation(TransactionOptions.Isolation.valueOf(isolation));
     try {
       return switch (via) {
         case GET, ONE_SHOT -> oneShot(); // a get does not tell the revision that it has read
         case INTERACTIVE, ROLLBACK -> interact(writing, via);
-        case READ_ONLY -> interact(ClientTransactionOptions.reading(), via);
+        case READ_ONLY -> interact(TransactionOptions.reading(), via);
       };
     } catch (VarveException e) {
       // The server cannot record a 429 or a 503, so a late copy of the proxy may still run.
@@ -85,7 +84,7 @@ final class ClientAttempt {
     if (Step.writes(steps)) {
       operations.add(VarveOperation.put(marker, "0"));
     }
-    ConditionalTransactionResult result =
+    ConditionalTransaction.Result result =
         client.run(
             ConditionalTransaction.when(conditions.toArray(VarveCondition[]::new))
                 .then(operations.toArray(VarveOperation[]::new)));
@@ -98,8 +97,8 @@ final class ClientAttempt {
     return committed(result.revision());
   }
 
-  private Completion interact(ClientTransactionOptions options, Via via) {
-    try (ClientTransaction transaction = client.begin(options)) {
+  private Completion interact(TransactionOptions options, Via via) {
+    try (VarveTransaction transaction = client.begin(options)) {
       for (Step step : steps) {
         String key = keys.name(step.key());
         if (step.kind() == Kind.APPEND || step.kind() == Kind.ADD) {
@@ -129,7 +128,7 @@ final class ClientAttempt {
 
   private VarveOperation operation(Step step) {
     String key = keys.name(step.key());
-    Scan range = Scan.range(key, keys.name(step.end()));
+    VarveScan range = VarveScan.range(key, keys.name(step.end()));
     return switch (step.kind()) {
       case READ -> VarveOperation.get(key);
       case WRITE -> VarveOperation.put(key, Edn.print(step.value()));

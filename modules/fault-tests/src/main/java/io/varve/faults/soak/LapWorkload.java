@@ -4,20 +4,20 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.varve.client.AttemptObserver;
-import io.varve.client.ClientTransaction;
-import io.varve.client.ClientTransactionOptions;
-import io.varve.client.HoldInfo;
-import io.varve.client.PruneOptions;
-import io.varve.client.Scan;
-import io.varve.client.TransferListener;
-import io.varve.client.VarveAdmin;
+import io.varve.client.TransactionOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
 import io.varve.client.VarveOperation;
+import io.varve.client.VarveScan;
+import io.varve.client.VarveTransaction;
 import io.varve.client.VarveValue;
-import io.varve.client.WatchEvent;
-import io.varve.client.WatchStream;
+import io.varve.client.admin.HoldInfo;
+import io.varve.client.admin.PruneOptions;
+import io.varve.client.admin.TransferListener;
+import io.varve.client.admin.VarveAdmin;
+import io.varve.client.watch.WatchEvent;
+import io.varve.client.watch.WatchStream;
 import io.varve.faults.histories.SingleHistory;
 import io.varve.faults.histories.Workload;
 import java.io.IOException;
@@ -126,7 +126,7 @@ final class LapWorkload implements AutoCloseable {
     int shelf = Ledger.shelf(lap);
     HoldInfo hold = client.admin().createHold(Duration.ofHours(1));
     Optional<String> replaced = ledger.begin(lap);
-    var _ = client.deleteRange(Scan.prefix(Ledger.prefix(shelf)));
+    var _ = client.deleteRange(VarveScan.prefix(Ledger.prefix(shelf)));
     long operations = recordHistories(lap, Ledger.prefix(shelf));
     if (replaced.isPresent()) {
       String past = Ledger.digest(client.at(hold.revision()), shelf);
@@ -200,7 +200,7 @@ final class LapWorkload implements AutoCloseable {
     String value = prefix + "x".repeat(BULK_PADDING);
     long before = client.put(prefix.replace("bulk/", "before"), "").revision();
     List<String> watched = new ArrayList<>();
-    try (WatchStream watch = client.watch(Scan.prefix(prefix)).after(before).open()) {
+    try (WatchStream watch = client.watch(VarveScan.prefix(prefix)).after(before).open()) {
       long last =
           client.bulkLoad(keys.stream().map(key -> VarveOperation.put(key, value))).revision();
       for (long seen = before; seen < last; ) {
@@ -212,7 +212,7 @@ final class LapWorkload implements AutoCloseable {
       }
     }
     Ledger.require("The keys of a watch", watched.stream().sorted().toList(), keys);
-    try (Stream<VarveEntry> scan = client.scan(Scan.prefix(prefix))) {
+    try (Stream<VarveEntry> scan = client.scan(VarveScan.prefix(prefix))) {
       List<String> found = scan.map(entry -> entry.key().text() + entry.text()).toList();
       Ledger.require("A bulk load", found, keys.stream().map(key -> key + value).toList());
     }
@@ -222,12 +222,12 @@ final class LapWorkload implements AutoCloseable {
   /** Leaves a transaction and a key to expire, and checks those of earlier laps. */
   private void abandon(long lap) {
     Ledger.require("An abandoned write", client.get(ABANDONED), Optional.empty());
-    if (client.count(Scan.prefix(EXPIRING)) > MOST_EXPIRING) {
+    if (client.count(VarveScan.prefix(EXPIRING)) > MOST_EXPIRING) {
       throw new IllegalStateException("Keys with a TTL do not expire.");
     }
     var _ = client.put(EXPIRING + lap, VarveValue.text("").expiringAfter(MOMENT));
     // An open transaction retains memtables, so it must expire before the next sample.
-    ClientTransaction transaction = client.begin(ClientTransactionOptions.DEFAULT.timeout(MOMENT));
+    VarveTransaction transaction = client.begin(TransactionOptions.DEFAULT.timeout(MOMENT));
     transaction.put(ABANDONED, "");
     var _ = succeeds(transaction::flush, "TRANSACTION_EXPIRED", "TRANSACTION_FINISHED");
     count("abandoned transaction and TTL");

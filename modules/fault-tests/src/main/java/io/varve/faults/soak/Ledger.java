@@ -3,9 +3,9 @@ package io.varve.faults.soak;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.varve.client.EntryReader;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
+import io.varve.client.VarveScan;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringWriter;
@@ -137,7 +137,7 @@ final class Ledger {
     CRC32C checksum = new CRC32C();
     long count = 0;
     for (String prefix : List.of(prefix(shelf), "etcd/k/" + prefix(shelf))) {
-      try (Stream<VarveEntry> scan = store.scan(Scan.prefix(prefix))) {
+      try (Stream<VarveEntry> scan = store.scan(VarveScan.prefix(prefix))) {
         for (VarveEntry entry : scan.toList()) {
           checksum.update((entry.key().text() + "@" + entry.revision() + "=").getBytes(UTF_8));
           checksum.update(entry.value().bytes());

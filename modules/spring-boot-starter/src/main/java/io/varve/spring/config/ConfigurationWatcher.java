@@ -1,9 +1,9 @@
 package io.varve.spring.config;
 
-import io.varve.client.RangeCache;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import io.varve.client.VarveScan;
+import io.varve.client.watch.RangeCache;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -95,7 +95,7 @@ final class ConfigurationWatcher implements AutoCloseable {
   }
 
   private RangeCache watch(String prefix) {
-    RangeCache cache = client.cache(Scan.prefix(prefix));
+    RangeCache cache = client.cache(VarveScan.prefix(prefix));
     cache.onChange(unused -> changes.release());
     changes.release(); // the cache may have changed before it had the listener
     return cache;

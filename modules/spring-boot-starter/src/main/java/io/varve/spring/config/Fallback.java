@@ -1,14 +1,14 @@
 package io.varve.spring.config;
 
-import io.varve.client.KeyDifference;
-import io.varve.client.LogEntry;
-import io.varve.client.Report;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
-import io.varve.client.VarveReports;
+import io.varve.client.VarveScan;
+import io.varve.client.history.KeyDifference;
+import io.varve.client.history.LogEntry;
+import io.varve.client.report.VarveReport;
+import io.varve.client.report.VarveReports;
 import io.varve.spring.VarveStartupException;
 import io.varve.spring.config.refresh.DefinitionCheck;
 import io.varve.spring.config.refresh.Environments;
@@ -106,15 +106,16 @@ record Fallback(EnvironmentLoader loader, StoredConfiguration stored, Log log) {
   }
 
   private @Nullable VarveKey changedSecret(EnvironmentLoader.Loaded tagged) {
-    List<Scan> secrets = stored.client().caller().secrets();
+    List<VarveScan> secrets = stored.client().admin().caller().secrets();
     List<String> profiles = Environments.profilesOf(tagged.environment());
     List<String> prefixes =
         tagged.pass().imports().values().stream().flatMap(List::stream).toList();
     for (KeyDifference each : differences(tagged.pass())) {
-      Predicate<Scan> hasKey = range -> range.intersection(Scan.key(each.key())).isPresent();
+      Predicate<VarveScan> hasKey =
+          range -> range.intersection(VarveScan.key(each.key())).isPresent();
       if (secrets.stream().anyMatch(hasKey)
           || prefixes.stream()
-              .filter(prefix -> hasKey.test(Scan.prefix(prefix)))
+              .filter(prefix -> hasKey.test(VarveScan.prefix(prefix)))
               .map(prefix -> new Ciphertexts(new EntryParser(prefix, profiles)))
               .anyMatch(ciphertexts -> ciphertexts.differ(each.before(), each.after()))) {
         return each.key();
@@ -162,7 +163,7 @@ record Fallback(EnvironmentLoader loader, StoredConfiguration stored, Log log) {
   private @Nullable String rejectionOfPeer(EnvironmentLoader.Loaded present) {
     try {
       return reportsOfPeers(present)
-          .filter(report -> report.state() == Report.State.REJECTED)
+          .filter(report -> report.state() == VarveReport.State.REJECTED)
           .map(
               report ->
                   Objects.requireNonNullElse(report.reason(), "Another instance has rejected it."))
@@ -177,17 +178,17 @@ record Fallback(EnvironmentLoader loader, StoredConfiguration stored, Log log) {
   }
 
   /** Returns what the instances with the same name and credentials say about the present. */
-  private static Stream<Report> reportsOfPeers(EnvironmentLoader.Loaded present) {
+  private static Stream<VarveReport> reportsOfPeers(EnvironmentLoader.Loaded present) {
     VarveClient client = present.pass().stored().client();
     Set<String> prefixes = present.pass().followedPrefixes();
-    String own = client.caller().author();
+    String own = client.admin().caller().author();
     long changed =
         prefixes.stream()
-            .flatMap(prefix -> client.log(Scan.prefix(prefix).pageSize(1)).limit(1))
+            .flatMap(prefix -> client.log(VarveScan.prefix(prefix).pageSize(1)).limit(1))
             .mapToLong(LogEntry::revision)
             .max()
             .orElse(0);
-    return client.reports().list(Scan.prefix(prefixes.iterator().next())).reports().stream()
+    return client.reports().list(VarveScan.prefix(prefixes.iterator().next())).reports().stream()
         .filter(each -> each.caller().equals(own))
         .map(VarveReports.Received::report)
         .filter(
@@ -209,17 +210,17 @@ record Fallback(EnvironmentLoader loader, StoredConfiguration stored, Log log) {
             || root instanceof TimeoutException;
     try (StoredConfiguration stored = present.pass().stored()) {
       if (isOfIo
-          && reportsOfPeers(present).anyMatch(peer -> peer.state() == Report.State.APPLIED)) {
+          && reportsOfPeers(present).anyMatch(peer -> peer.state() == VarveReport.State.APPLIED)) {
         return;
       }
       stored
           .client()
           .reports()
           .send(
-              new Report(
+              new VarveReport(
                   Reporter.newInstanceName(present.environment()),
                   List.copyOf(present.pass().followedPrefixes()),
-                  Report.State.REJECTED,
+                  VarveReport.State.REJECTED,
                   stored.revision(),
                   null,
                   InvalidConfigurationException.of(isOfIo ? FAILED_IO : FAILED_START, failure)

@@ -1,10 +1,10 @@
 package io.varve.spring.config;
 
-import io.varve.client.Report;
-import io.varve.client.Report.State;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
+import io.varve.client.report.VarveReport;
+import io.varve.client.report.VarveReport.State;
 import io.varve.spring.VarveClientCustomizer;
 import io.varve.spring.config.refresh.BeanRefresher;
 import io.varve.spring.config.refresh.ConfigurationChange;
@@ -53,7 +53,7 @@ final class LiveConfiguration implements SmartLifecycle {
   /** The entries that were last accepted or rejected, so that they are not processed twice. */
   private Map<String, List<VarveEntry>> examined = Map.of();
 
-  private volatile Report status;
+  private volatile VarveReport status;
   private volatile @Nullable ConfigurationWatcher watcher;
   private volatile @Nullable Reporter reporter;
   private volatile boolean isRunning;
@@ -80,7 +80,7 @@ final class LiveConfiguration implements SmartLifecycle {
       examined = pass.stored().present();
     }
     status =
-        new Report(
+        new VarveReport(
             Reporter.newInstanceName(inForce.environment()),
             List.copyOf(pass.followedPrefixes()),
             rejection == null ? State.APPLIED : State.REJECTED,
@@ -89,7 +89,7 @@ final class LiveConfiguration implements SmartLifecycle {
             rejection == null ? shadowed(inForce.environment()) : Fallback.ON_FALLBACK + rejection);
   }
 
-  Report status() {
+  VarveReport status() {
     return status;
   }
 
@@ -270,7 +270,7 @@ final class LiveConfiguration implements SmartLifecycle {
             ? Long.valueOf(stored.revision())
             : status.appliedRevision();
     status =
-        new Report(
+        new VarveReport(
             status.instance(),
             List.copyOf(stored.present().keySet()),
             state,

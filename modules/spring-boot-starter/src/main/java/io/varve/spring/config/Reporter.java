@@ -1,8 +1,8 @@
 package io.varve.spring.config;
 
-import io.varve.client.Report;
 import io.varve.client.VarveException;
-import io.varve.client.VarveReports;
+import io.varve.client.report.VarveReport;
+import io.varve.client.report.VarveReports;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -25,13 +25,13 @@ final class Reporter implements AutoCloseable {
   private static final int MAX_PART_LENGTH = 58;
 
   private final VarveReports reports;
-  private final Supplier<Report> status;
+  private final Supplier<VarveReport> status;
   private final Semaphore changes = new Semaphore(0);
   private final Thread thread = new Thread(this::run, "varve-reports");
   private volatile boolean isClosed;
   private String lastFailure = "";
 
-  Reporter(VarveReports reports, Supplier<Report> status) {
+  Reporter(VarveReports reports, Supplier<VarveReport> status) {
     this.reports = reports;
     this.status = status;
   }
@@ -75,17 +75,17 @@ final class Reporter implements AutoCloseable {
       while (!isClosed) {
         send(status.get());
         if (changes.tryAcquire(
-            (lastFailure.isEmpty() ? Report.INTERVAL : RETRY_PAUSE).toMillis(),
+            (lastFailure.isEmpty() ? VarveReport.INTERVAL : RETRY_PAUSE).toMillis(),
             TimeUnit.MILLISECONDS)) {
           changes.drainPermits();
         }
       }
-      Report last = status.get();
+      VarveReport last = status.get();
       send(
-          new Report(
+          new VarveReport(
               last.instance(),
               last.prefixes(),
-              Report.State.STOPPED,
+              VarveReport.State.STOPPED,
               last.revision(),
               last.appliedRevision(),
               null));
@@ -94,7 +94,7 @@ final class Reporter implements AutoCloseable {
     }
   }
 
-  private void send(Report report) {
+  private void send(VarveReport report) {
     try {
       if (!report.prefixes().isEmpty()) {
         reports.send(report);

@@ -1,13 +1,13 @@
 package io.varve.spring.config;
 
-import io.varve.client.ClientTransaction;
-import io.varve.client.ClientTransactionOptions;
 import io.varve.client.ForbiddenException;
-import io.varve.client.Scan;
-import io.varve.client.TagInfo;
+import io.varve.client.TransactionOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
+import io.varve.client.VarveScan;
+import io.varve.client.VarveTransaction;
+import io.varve.client.history.TagInfo;
 import io.varve.spring.VarveStartupException;
 import java.net.URI;
 import java.util.HashMap;
@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Used by one thread at a time. Reads throw {@link VarveException}.
  */
 final class StoredConfiguration implements AutoCloseable {
-  private static final ClientTransactionOptions READ_ONLY =
-      new ClientTransactionOptions(null, true, null, null, null);
+  private static final TransactionOptions READ_ONLY =
+      new TransactionOptions(null, true, null, null, null);
 
   private final Map<String, List<VarveEntry>> present = new TreeMap<>();
   private final Set<String> forbidden = new TreeSet<>();
@@ -41,7 +41,7 @@ final class StoredConfiguration implements AutoCloseable {
   private @Nullable Supplier<VarveClient.Builder> connection;
   private @Nullable VarveClient client;
   private boolean ownsClient = true;
-  private @Nullable ClientTransaction snapshot;
+  private @Nullable VarveTransaction snapshot;
   private long revision;
 
   /** The entries of a prefix at the revision of a tag. */
@@ -108,7 +108,7 @@ final class StoredConfiguration implements AutoCloseable {
   List<VarveEntry> read(String prefix, boolean isOfProfile) {
     try {
       return present.computeIfAbsent(
-          prefix, unused -> snapshot().scan(Scan.prefix(prefix)).toList());
+          prefix, unused -> snapshot().scan(VarveScan.prefix(prefix)).toList());
     } catch (ForbiddenException e) {
       if (!isOfProfile) {
         throw e;
@@ -118,7 +118,7 @@ final class StoredConfiguration implements AutoCloseable {
     }
   }
 
-  private ClientTransaction snapshot() {
+  private VarveTransaction snapshot() {
     if (snapshot == null) {
       snapshot = client().begin(READ_ONLY);
       revision = snapshot.snapshotRevision();
@@ -134,7 +134,7 @@ final class StoredConfiguration implements AutoCloseable {
     return tagged.computeIfAbsent(
         List.of(name, prefix),
         unused -> {
-          Scan range = Scan.prefix(prefix);
+          VarveScan range = VarveScan.prefix(prefix);
           try {
             TagInfo tag = client().tags(range).get(name);
             long at =

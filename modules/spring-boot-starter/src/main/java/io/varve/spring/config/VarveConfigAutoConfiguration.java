@@ -1,7 +1,7 @@
 package io.varve.spring.config;
 
 import com.ulisesbocchio.jasyptspringboot.EncryptablePropertySourceConverter;
-import io.varve.client.Report;
+import io.varve.client.report.VarveReport;
 import io.varve.spring.config.refresh.BeanRefresher;
 import io.varve.spring.config.refresh.CloudBeanRefresher;
 import io.varve.spring.config.refresh.LockOnlyRefresher;
@@ -85,17 +85,17 @@ public final class VarveConfigAutoConfiguration {
     @Bean
     InfoContributor varveInfoContributor(LiveConfiguration configuration) {
       return info -> {
-        Report status = configuration.status();
+        VarveReport status = configuration.status();
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("revision", status.appliedRevision());
         details.put("following", configuration.isFollowing());
         details.put("instance", status.instance());
-        if (status.state() == Report.State.REJECTED) {
+        if (status.state() == VarveReport.State.REJECTED) {
           details.put("rejectedRevision", status.revision());
           details.put("rejectedBecause", status.reason());
         } else if (status.reason() != null) {
           details.put(
-              status.state() == Report.State.RESTART ? "restartBecause" : "warning",
+              status.state() == VarveReport.State.RESTART ? "restartBecause" : "warning",
               status.reason());
         }
         info.withDetail("varve", Map.of("configuration", details));

@@ -2,9 +2,9 @@ package io.varve.spring.listener;
 
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
-import io.varve.client.ClientTransactionOptions;
-import io.varve.client.QueueJob;
+import io.varve.client.TransactionOptions;
 import io.varve.client.VarveClient;
+import io.varve.client.queue.QueueJob;
 import io.varve.spring.VarveTemplate;
 import io.varve.spring.VarveTransactionManager;
 import java.util.List;
@@ -106,7 +106,7 @@ final class JobHandler {
     // After a conflict, transactions with the same label take turns.
     definition.setLabels(List.of("listener " + settings.queue()));
     definition.setName("@VarveListener " + settings.queue());
-    definition.setTimeout(Math.toIntExact(ClientTransactionOptions.LONGEST_TIMEOUT.toSeconds()));
+    definition.setTimeout(Math.toIntExact(TransactionOptions.LONGEST_TIMEOUT.toSeconds()));
     TransactionStatus status = transactions.getTransaction(definition);
     try {
       invoke(job);

@@ -1,9 +1,9 @@
 package io.varve.spring.listener;
 
-import io.varve.client.QueueJob;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.VarveValue;
+import io.varve.client.queue.QueueJob;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;

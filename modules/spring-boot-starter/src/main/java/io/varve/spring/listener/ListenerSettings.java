@@ -1,6 +1,6 @@
 package io.varve.spring.listener;
 
-import io.varve.client.RedeliveryPolicy;
+import io.varve.client.queue.RedeliveryPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;

@@ -1,10 +1,10 @@
 package io.varve.spring.listener;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.client.QueueConsumer;
-import io.varve.client.QueueJob;
 import io.varve.client.VarveException;
-import io.varve.client.VarveQueue;
+import io.varve.client.queue.QueueConsumer;
+import io.varve.client.queue.QueueJob;
+import io.varve.client.queue.VarveQueue;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

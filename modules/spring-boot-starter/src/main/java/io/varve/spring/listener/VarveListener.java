@@ -17,8 +17,8 @@ import org.springframework.core.annotation.AliasFor;
  * transaction conflict or an outage of Varve does not count as an attempt.
  *
  * <p>The method must return {@code void}. It may have one parameter for the value of the job and
- * one parameter of type {@link io.varve.client.QueueJob}, in any order. The value is converted from
- * JSON, unless the parameter is a {@code String}, a {@code byte[]} or a {@link
+ * one parameter of type {@link io.varve.client.queue.QueueJob}, in any order. The value is
+ * converted from JSON, unless the parameter is a {@code String}, a {@code byte[]} or a {@link
  * io.varve.client.VarveValue}. If the value cannot be converted, the job becomes a dead letter
  * immediately.
  *

@@ -3,7 +3,7 @@ package io.varve.spring.listener;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.observation.ObservationRegistry;
 import io.varve.client.VarveClient;
-import io.varve.client.VarveQueue;
+import io.varve.client.queue.VarveQueue;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package example;
 
-import io.varve.client.BulkLoadException;
-import io.varve.client.RangeCache;
-import io.varve.client.Scan;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
-import io.varve.client.WatchEvent;
-import io.varve.client.WatchStream;
+import io.varve.client.VarveScan;
+import io.varve.client.bulk.BulkLoadException;
+import io.varve.client.watch.RangeCache;
+import io.varve.client.watch.WatchEvent;
+import io.varve.client.watch.WatchStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -39,7 +39,7 @@ public final class PlainProgram {
 
     // Neither of these is closed, and the JVM must end all the same.
     VarveClient forgotten = VarveClient.builder(uri).token(arguments[1]).build();
-    RangeCache cache = forgotten.cache(Scan.prefix("users/"));
+    RangeCache cache = forgotten.cache(VarveScan.prefix("users/"));
     cache.awaitCurrent(Duration.ofMinutes(1));
     print("cache", cache.get("users/42").orElseThrow().text());
   }
@@ -54,7 +54,7 @@ public final class PlainProgram {
         });
     print("transaction", varve.get("users/42").orElseThrow().text());
     varve.bulkLoad(puts());
-    print("bulk load", varve.count(Scan.prefix("bulk/")));
+    print("bulk load", varve.count(VarveScan.prefix("bulk/")));
   }
 
   private static Stream<VarveOperation.Put> puts() {
@@ -62,7 +62,7 @@ public final class PlainProgram {
   }
 
   private static void watch(VarveClient varve) {
-    WatchStream events = varve.watch(Scan.prefix("orders/")).open();
+    WatchStream events = varve.watch(VarveScan.prefix("orders/")).open();
     varve.put("orders/1", "paid");
     WatchEvent event = events.next();
     while (!(event instanceof WatchEvent.Commit)) {
@@ -83,8 +83,8 @@ public final class PlainProgram {
   }
 
   private static void closeDuringWatch(VarveClient varve) {
-    varve.cache(Scan.prefix("users/")).awaitCurrent(Duration.ofMinutes(1));
-    WatchStream events = varve.watch(Scan.prefix("quiet/")).progress(Duration.ofMinutes(5)).open();
+    varve.cache(VarveScan.prefix("users/")).awaitCurrent(Duration.ofMinutes(1));
+    WatchStream events = varve.watch(VarveScan.prefix("quiet/")).progress(Duration.ofMinutes(5)).open();
     readUntil(events, varve::close);
     print("watch after the client's close", events.hasNext());
   }

@@ -1,8 +1,8 @@
 package example;
 
+import io.varve.client.VarveClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.client.VarveClient;
 import io.varve.embedded.Options;
 import io.varve.embedded.Varve;
 import io.varve.testcontainers.VarveContainer;

@@ -1,10 +1,10 @@
 package example.shop;
 
-import io.varve.client.Report;
-import io.varve.client.Revert;
-import io.varve.client.Scan;
-import io.varve.client.StorePoint;
 import io.varve.client.VarveClient;
+import io.varve.client.VarveScan;
+import io.varve.client.history.StorePoint;
+import io.varve.client.history.VarveRevert;
+import io.varve.client.report.VarveReport;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,17 +64,17 @@ public final class Comparison {
       Map<String, Object> before = ShopApplication.state(running);
       if (reverts) {
         System.out.println("revert");
-        client.revert(Revert.of(Scan.prefix(root), StorePoint.of(good)));
+        client.revert(VarveRevert.of(VarveScan.prefix(root), StorePoint.of(good)));
       } else {
         change();
       }
-      Report report = awaitReport();
+      VarveReport report = awaitReport();
       System.out.println(report.state() + " " + report.reason());
       compare(report, before, ShopApplication.state(running), freshState());
-      reverts = report.state() != Report.State.APPLIED && random.nextInt(4) > 0;
-      if (report.state() == Report.State.APPLIED) {
+      reverts = report.state() != VarveReport.State.APPLIED && random.nextInt(4) > 0;
+      if (report.state() == VarveReport.State.APPLIED) {
         good = report.revision();
-      } else if (report.state() == Report.State.RESTART
+      } else if (report.state() == VarveReport.State.RESTART
           && random.nextBoolean()
           && freshState() != null) {
         running.close();
@@ -87,7 +87,7 @@ public final class Comparison {
   }
 
   private static void compare(
-      Report report,
+      VarveReport report,
       Map<String, Object> before,
       Map<String, Object> now,
       Map<String, Object> fresh) {
@@ -123,7 +123,7 @@ public final class Comparison {
   }
 
   private void change() {
-    var stored = client.scan(Scan.prefix(root)).toList();
+    var stored = client.scan(VarveScan.prefix(root)).toList();
     if (random.nextInt(12) < stored.size()) {
       var key = pick(stored).key();
       System.out.println("delete " + key);
@@ -160,13 +160,13 @@ public final class Comparison {
   }
 
   /** Waits until the running application has examined the last commit of each of its prefixes. */
-  private Report awaitReport() throws InterruptedException {
+  private VarveReport awaitReport() throws InterruptedException {
     while (true) {
-      for (var received : client.reports().list(Scan.prefix(root)).reports()) {
-        Report report = received.report();
-        if (report.state() != Report.State.STOPPED
+      for (var received : client.reports().list(VarveScan.prefix(root)).reports()) {
+        VarveReport report = received.report();
+        if (report.state() != VarveReport.State.STOPPED
             && report.prefixes().stream()
-                .flatMap(prefix -> client.log(Scan.prefix(prefix)).limit(1))
+                .flatMap(prefix -> client.log(VarveScan.prefix(prefix)).limit(1))
                 .allMatch(commit -> commit.revision() <= report.revision())) {
           return report;
         }

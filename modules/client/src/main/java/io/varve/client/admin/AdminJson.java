@@ -1,0 +1,110 @@
+package io.varve.client.admin;
+
+import io.varve.client.VarveScan;
+import io.varve.client.internal.JsonBinding;
+import io.varve.client.internal.RequestJson;
+import io.varve.client.internal.ResponseJson;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Writes the requests of the administration, and reads the responses whose records differ from the
+ * JSON. {@link JsonBinding} reads the other responses.
+ */
+final class AdminJson {
+  static final Function<JsonNode, NodeStatus> STATUS =
+      JsonBinding.to(
+          NodeStatus.class, json -> json.set("problems", json.path("health").get("problems")));
+
+  static final Function<JsonNode, ErasureInfo> ERASURE =
+      JsonBinding.to(
+          ErasureInfo.class,
+          json -> json.put("done", ResponseJson.text(json, "state").equals("done")));
+
+  static final Function<JsonNode, ComparisonReport> COMPARISON =
+      JsonBinding.to(
+          ComparisonReport.class,
+          json -> {
+            var verdicts = json.putObject("verdicts");
+            json.required("nodes")
+                .forEach(
+                    node -> verdicts.set(ResponseJson.text(node, "id"), node.required("verdict")));
+            return json;
+          });
+
+  private AdminJson() {}
+
+  static byte[] of(PruneOptions options) {
+    ObjectNode body =
+        RequestJson.withText(
+            RequestJson.withKey(
+                RequestJson.withKey(RequestJson.object(), "key", options.key()),
+                "prefix",
+                options.prefix()),
+            "keepAge",
+            options.keepAge());
+    if (options.keepVersions() != null) {
+      body.put("keepVersions", options.keepVersions());
+    }
+    return RequestJson.bytes(body.put("dryRun", options.dryRun()));
+  }
+
+  static byte[] of(EraseOptions options) {
+    return RequestJson.bytes(
+        RequestJson.withKey(
+                RequestJson.object(), options.isPrefix() ? "prefix" : "key", options.key())
+            .put("all", options.all()));
+  }
+
+  static byte[] of(ClusterInfo.Member member) {
+    return RequestJson.bytes(
+        RequestJson.object()
+            .put("id", member.id())
+            .put("address", member.address())
+            .put("http", member.http()));
+  }
+
+  /** A server of version 0.4.0 sends only the name and the actions. */
+  static CallerInfo caller(JsonNode json) {
+    String name = ResponseJson.text(json, "name");
+    return new CallerInfo(
+        json.path("author").asString(name),
+        json.path("id").asString(name),
+        ResponseJson.list(json.path("groups"), JsonNode::stringValue),
+        rights(json),
+        ResponseJson.list(json.path("secrets"), ResponseJson::range),
+        json.toString());
+  }
+
+  static AccessInfo access(JsonNode json) {
+    return new AccessInfo(
+        ResponseJson.list(json.required("entries"), AdminJson::accessEntry),
+        ResponseJson.textOrNull(json, "error"));
+  }
+
+  private static AccessInfo.Entry accessEntry(JsonNode json) {
+    return new AccessInfo.Entry(
+        ResponseJson.text(json, "name"),
+        ResponseJson.list(json.required("members"), JsonNode::stringValue),
+        rights(json),
+        ResponseJson.expiresAt(json),
+        json.toString());
+  }
+
+  private static CallerInfo.Rights rights(JsonNode owner) {
+    Map<String, List<VarveScan>> all = new TreeMap<>();
+    for (JsonNode right : owner.required("actions")) {
+      all.put(
+          ResponseJson.text(right, "action"),
+          ResponseJson.list(right.path("ranges"), ResponseJson::range));
+    }
+    List<VarveScan> read = Objects.requireNonNullElse(all.remove("read"), List.of());
+    List<VarveScan> write = Objects.requireNonNullElse(all.remove("write"), List.of());
+    return new CallerInfo.Rights(read, write, List.copyOf(all.keySet()));
+  }
+}

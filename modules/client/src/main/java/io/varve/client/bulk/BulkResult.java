@@ -1,0 +1,10 @@
+package io.varve.client.bulk;
+
+/**
+ * The result of a bulk load.
+ *
+ * @param operations the number of operations that were committed
+ * @param chunks the number of commits into which the server divided the load
+ * @param revision the revision of the last commit, or 0 if nothing was committed
+ */
+public record BulkResult(long operations, long chunks, long revision) {}

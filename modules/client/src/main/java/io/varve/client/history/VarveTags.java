@@ -1,0 +1,93 @@
+package io.varve.client.history;
+
+import io.varve.client.VarveException;
+import io.varve.client.VarveScan;
+import io.varve.client.internal.Internal;
+import io.varve.client.internal.JsonBinding;
+import io.varve.client.internal.RequestJson;
+import io.varve.client.internal.RequestPaths;
+import io.varve.client.internal.ResponseJson;
+import io.varve.client.internal.http.Call;
+import io.varve.client.internal.http.HttpTransport;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tags of a range. A tag names a state of a prefix, and keeps that state until the tag is
+ * deleted; see {@link StorePoint#ofTag}. To change a tag, the range must be a prefix or all keys,
+ * and the caller must be its writer. Every method throws {@link VarveException}. Thread-safe.
+ */
+public final class VarveTags {
+  private final HttpTransport transport;
+  private final VarveScan range;
+
+  /**
+   * Is not part of the API.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings("exports")
+  public VarveTags(HttpTransport transport, VarveScan range) {
+    this.transport = transport;
+    this.range = range;
+  }
+
+  /** Tags the newest state. Fails with status 412 if the tag already names another state. */
+  public TagInfo create(String name) {
+    return create(name, null);
+  }
+
+  /** Tags a state like {@link #create(String)}; null stands for the newest state. */
+  public TagInfo create(String name, @Nullable StorePoint state) {
+    return set(name, state, false);
+  }
+
+  /** Tags a state, whether the tag exists or not; null stands for the newest state. */
+  public TagInfo move(String name, @Nullable StorePoint state) {
+    return set(name, state, true);
+  }
+
+  private TagInfo set(String name, @Nullable StorePoint state, boolean mayMove) {
+    beforeChange();
+    return transport
+        .send(
+            Call.of("POST", Call.TAGS, Call.Kind.UNKEYED)
+                .json(RequestJson.tag(name, range.prefix(), state, mayMove)))
+        .read(JsonBinding.to(TagInfo.class));
+  }
+
+  /** Returns the tag that a read of the range finds. Fails with {@code TAG_NOT_FOUND}. */
+  public TagInfo get(String name) {
+    return transport
+        .send(Call.read(target(name)))
+        .read(found -> JsonBinding.to(TagInfo.class).apply(found.required("tags").required(0)));
+  }
+
+  /** Returns the tags that have a readable key of the range, the newest state first. */
+  public List<TagInfo> list() {
+    return transport
+        .send(Call.read(Call.TAGS + RequestPaths.scan(range, null)))
+        .read(found -> ResponseJson.list(found.required("tags"), JsonBinding.to(TagInfo.class)));
+  }
+
+  /** Deletes a tag of exactly this prefix, and returns it. Fails with {@code TAG_NOT_FOUND}. */
+  public TagInfo delete(String name) {
+    beforeChange();
+    return transport
+        .send(Call.of("DELETE", target(name), Call.Kind.UNKEYED))
+        .read(JsonBinding.to(TagInfo.class));
+  }
+
+  private String target(String name) {
+    return Call.TAGS + RequestPaths.scan(range, "name=" + StorePoint.ofTag(name));
+  }
+
+  private void beforeChange() {
+    if (range.start() != null || range.end() != null) {
+      throw new IllegalArgumentException(
+          "A tag belongs to a prefix. Use VarveScan.prefix or VarveScan.all.");
+    }
+    transport.beforeWrite();
+  }
+}

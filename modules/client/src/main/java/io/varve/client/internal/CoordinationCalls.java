@@ -1,0 +1,219 @@
+package io.varve.client.internal;
+
+import io.varve.client.ConditionalTransaction;
+import io.varve.client.OperationResults;
+import io.varve.client.VarveException;
+import io.varve.client.VarveOperation;
+import io.varve.client.VarveProblem;
+import io.varve.client.VarveScan;
+import io.varve.client.internal.http.Call;
+import io.varve.client.internal.http.HttpTransport;
+import io.varve.client.internal.http.Response;
+import io.varve.client.internal.http.SilentNodeException;
+import io.varve.client.internal.http.TransportFailures;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Sends the requests of locks and queues. Thread-safe. */
+public final class CoordinationCalls {
+
+  private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
+  private static final int PAUSES_PER_LEASE = 30;
+  private static final int MAX_NAME_BYTES = 1024;
+  private static final int NAMED_QUEUES = 10;
+  public static final int MAX_PAGE_ITEMS = 1_000;
+
+  private final HttpTransport transport;
+
+  public CoordinationCalls(HttpTransport transport) {
+    this.transport = transport;
+  }
+
+  /**
+   * Returns {@code name} if it is a valid name for a lock or a queue, and throws {@link
+   * IllegalArgumentException} otherwise.
+   */
+  public static String checkedName(String name) {
+    if (name.isEmpty() || name.indexOf(0) >= 0 || Utf8.encode(name).length > MAX_NAME_BYTES) {
+      throw new IllegalArgumentException(
+          "Invalid name \"" + name + "\". It must have 1 to 1,024 bytes, and no zero byte.");
+    }
+    return name;
+  }
+
+  public HttpTransport transport() {
+    return transport;
+  }
+
+  public long nanoTime() {
+    return transport.runtime().nanoTime().getAsLong();
+  }
+
+  /** Runs operations in one transaction, which the server runs once however often it is sent. */
+  public OperationResults run(List<VarveOperation> operations) {
+    transport.beforeWrite();
+    Response response =
+        transport.send(
+            Call.write("POST", "/v1/txn")
+                .json(
+                    RequestJson.of(
+                        new ConditionalTransaction(List.of(), operations, List.of(), null))));
+    return response.read(result -> ResponseJson.oneShot(result, response.storeId())).results();
+  }
+
+  /** Makes one attempt at a call on a lease. Returns an empty result if the lease has ended. */
+  public Optional<JsonNode> attempt(String path, ObjectNode body, Duration timeout) {
+    Response response =
+        transport.send(
+            Call.of("POST", path, Call.Kind.ONCE)
+                .json(RequestJson.bytes(body))
+                .expecting(VarveProblem.JOB_LOST, VarveProblem.LOCK_LOST),
+            timeout);
+    return response.isSuccess() ? Optional.of(response.read(json -> json)) : Optional.empty();
+  }
+
+  /**
+   * Reads the pages of a list until it has {@code limit} items. {@code field} names the items of a
+   * page.
+   */
+  public <T> List<T> list(
+      String path, RequestPaths.Query query, String field, int limit, Function<JsonNode, T> item) {
+    List<T> items = new ArrayList<>();
+    String first = path + query.add("limit", Math.min(limit, MAX_PAGE_ITEMS));
+    for (String target = first; target != null && items.size() < limit; ) {
+      Response page = transport.send(Call.read(target));
+      target =
+          page.read(
+                  json -> {
+                    json.required(field).forEach(each -> items.add(item.apply(each)));
+                    return json.path("next").stringValueOpt();
+                  })
+              .map(next -> first + "&after=" + RequestPaths.percentEncoded(next))
+              .orElse(null);
+    }
+    return items.stream().limit(limit).toList();
+  }
+
+  /** Lists the {@code locks} or the {@code queues} that one parameter selects, by their names. */
+  public <T> Map<String, T> byName(
+      String kind, String parameter, String value, Function<JsonNode, T> status) {
+    Map<String, T> found = new LinkedHashMap<>();
+    list(
+            "/v1/" + kind,
+            new RequestPaths.Query().add(parameter, RequestPaths.percentEncoded(value)),
+            kind,
+            Integer.MAX_VALUE,
+            json -> Map.entry(json.required("name").stringValue(), status.apply(json)))
+        .forEach(each -> found.put(each.getKey(), each.getValue()));
+    return Collections.unmodifiableMap(found);
+  }
+
+  public List<String> firstQueuesIn(VarveScan range) {
+    RequestPaths.Query query =
+        new RequestPaths.Query()
+            .add("encoding", "base64url")
+            .addKey("prefix", range.prefix())
+            .addKey("start", range.start())
+            .addKey("end", range.end())
+            .add("limit", NAMED_QUEUES);
+    try {
+      return transport
+          .send(Call.read("/v1/queues" + query).once())
+          .read(json -> json.required("queues").findValuesAsString("name"));
+    } catch (VarveException e) {
+      return List.of();
+    }
+  }
+
+  public static @Nullable Instant time(JsonNode json, String field) {
+    return json.path(field).stringValueOpt().map(Instant::parse).orElse(null);
+  }
+
+  /**
+   * Returns how long to wait after a failed attempt, in nanoseconds. The pause is a small fraction
+   * of the lease, unless the server asks for a longer pause.
+   */
+  static long pauseNanos(Duration lease, VarveException failure) {
+    if (SilentNodeException.hasCaused(failure)) {
+      return 0; // another node is known to respond
+    }
+    long pauseNanos = Math.min(lease.toNanos() / PAUSES_PER_LEASE, LONGEST_PAUSE.toNanos());
+    return Math.max(pauseNanos, failure.retryAfter().toNanos());
+  }
+
+  /**
+   * Waits until another attempt is due, but no longer than {@code leftNanos}.
+   *
+   * @throws VarveException the given {@code failure}, if the failure is permanent
+   */
+  void pause(Duration lease, VarveException failure, long leftNanos) throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    if (!failure.isTransient()) {
+      throw failure;
+    }
+    long nanos = Math.min(pauseNanos(lease, failure), Math.max(leftNanos, 0));
+    transport.runtime().sleeper().sleep(Duration.ofNanos(nanos));
+  }
+
+  /**
+   * Releases a lease, and never throws. The first attempt runs in the calling thread, even if that
+   * thread is interrupted, and is repeated there if an interrupt breaks it. After any other
+   * failure, the client retries in the background until the lease would have expired.
+   *
+   * @param release makes one attempt with the given timeout; must be idempotent
+   * @return the result of the first attempt, or true if the first attempt failed
+   */
+  public boolean cleanUp(Duration lease, Predicate<Duration> release) {
+    boolean wasInterrupted = Thread.interrupted();
+    try {
+      return release.test(CLEANUP_TIMEOUT);
+    } catch (VarveException e) {
+      wasInterrupted |= Thread.interrupted();
+      if (TransportFailures.isOfInterrupt(e)) {
+        attemptAgain(lease, release, nanoTime());
+      } else {
+        retry(lease, release, e, nanoTime());
+      }
+      return true;
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private void attemptAgain(Duration lease, Predicate<Duration> release, long startNanos) {
+    try {
+      boolean unused = release.test(CLEANUP_TIMEOUT);
+    } catch (VarveException e) {
+      retry(lease, release, e, startNanos);
+    }
+  }
+
+  private void retry(
+      Duration lease, Predicate<Duration> release, VarveException failure, long startNanos) {
+    if (failure.isTransient()
+        && !transport.isClosed()
+        && nanoTime() - startNanos < lease.toNanos()) {
+      var unused =
+          transport
+              .leaseThreads()
+              .sendAfter(
+                  pauseNanos(lease, failure), () -> attemptAgain(lease, release, startNanos));
+    }
+  }
+}

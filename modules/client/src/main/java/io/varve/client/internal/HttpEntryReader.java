@@ -1,0 +1,251 @@
+package io.varve.client.internal;
+
+import io.varve.client.ConditionalTransaction;
+import io.varve.client.EntryReader;
+import io.varve.client.OperationResults;
+import io.varve.client.VarveEntry;
+import io.varve.client.VarveKey;
+import io.varve.client.VarveOperation;
+import io.varve.client.VarveProblem;
+import io.varve.client.VarveScan;
+import io.varve.client.history.ChangedEntry;
+import io.varve.client.history.KeyDifference;
+import io.varve.client.history.LogEntry;
+import io.varve.client.internal.http.Call;
+import io.varve.client.internal.http.HttpTransport;
+import io.varve.client.internal.http.Response;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Reads entries below a base path of the API. The path belongs either to the store or to a
+ * transaction.
+ */
+public final class HttpEntryReader implements EntryReader {
+  /** A placeholder for the page token of the first page, which has no token. */
+  private static final String FIRST = "";
+
+  private static final String SKIP_MISSING = "skipMissing";
+
+  private final HttpTransport transport;
+  private final Function<Call, Response> send;
+  private final String base;
+  private final @Nullable String point;
+
+  /**
+   * Reads below {@code base}.
+   *
+   * @param send sends a request, as {@link HttpTransport#send} does
+   * @param point the query parameters that select a state of the past, or both states of a diff;
+   *     null for the newest
+   */
+  public HttpEntryReader(
+      HttpTransport transport, Function<Call, Response> send, String base, @Nullable String point) {
+    this.transport = transport;
+    this.send = send;
+    this.base = base;
+    this.point = point;
+  }
+
+  @Override
+  public JsonMapper jsonMapper() {
+    return transport.jsonMapper();
+  }
+
+  @Override
+  public Optional<VarveEntry> get(VarveKey key) {
+    String query = new RequestPaths.Query().addAll(point).toString();
+    Response response =
+        send.apply(
+            Call.read(RequestPaths.key(base, key) + query).expecting(VarveProblem.KEY_NOT_FOUND));
+    if (!response.isSuccess()) {
+      return Optional.empty();
+    }
+    long revision = response.header("ETag").map(EntityTag::revisionOf).orElse(0L);
+    return Optional.of(new VarveEntry(key, response.value(), revision, response.storeId()));
+  }
+
+  @Override
+  public Map<VarveKey, VarveEntry> getAllByKey(Collection<VarveKey> keys) {
+    if (point != null || keys.isEmpty()) { // a past state cannot change between requests
+      return present(keys.stream().distinct().map(this::get));
+    }
+    var reads = new ConditionalTransaction(List.of(), gets(keys), List.of(), null);
+    Response response =
+        send.apply(Call.of("POST", base + "/txn", Call.Kind.SAFE).json(RequestJson.of(reads)));
+    return byKey(response.read(json -> ResponseJson.results(json, response.storeId())));
+  }
+
+  public static List<VarveOperation> gets(Collection<VarveKey> keys) {
+    return keys.stream().distinct().<VarveOperation>map(VarveOperation.Get::new).toList();
+  }
+
+  /** Returns the entries that {@link #gets} have found. */
+  public static Map<VarveKey, VarveEntry> byKey(OperationResults results) {
+    return present(IntStream.range(0, results.list().size()).mapToObj(results::entry));
+  }
+
+  private static Map<VarveKey, VarveEntry> present(Stream<Optional<VarveEntry>> found) {
+    Map<VarveKey, VarveEntry> entries = new LinkedHashMap<>();
+    found.flatMap(Optional::stream).forEach(entry -> entries.put(entry.key(), entry));
+    return Collections.unmodifiableMap(entries);
+  }
+
+  @Override
+  public Stream<VarveEntry> scan(VarveScan scan) {
+    return pages(
+        scan, false, null, (node, response) -> ResponseJson.entry(node, response.storeId()));
+  }
+
+  @Override
+  public Stream<VarveKey> keys(VarveScan scan) {
+    return pages(scan, true, null, (node, storeId) -> ResponseJson.key(node));
+  }
+
+  @Override
+  public long count(VarveScan range) {
+    return send.apply(Call.read(base + "/count" + RequestPaths.scan(range, point)))
+        .read(response -> ResponseJson.number(response, "keys"));
+  }
+
+  /**
+   * Returns the keys of a range that were written or deleted after {@code revision}, page by page.
+   */
+  public Stream<ChangedEntry> changedSince(VarveScan scan, long revision) {
+    return pages(
+        scan, false, "changedSince=" + revision, (node, storeId) -> ResponseJson.changed(node));
+  }
+
+  /**
+   * Returns the keys of a range that differ between two states, with their values, page by page.
+   */
+  public Stream<KeyDifference> diff(VarveScan scan, boolean skipsMissing) {
+    return pages(
+        "/diff",
+        "differences",
+        scan,
+        query -> query.addFlag("values", true).addFlag(SKIP_MISSING, skipsMissing),
+        (node, response) -> ResponseJson.difference(node, response.storeId()));
+  }
+
+  /** Returns the keys of a range that differ between two states, page by page. */
+  public Stream<VarveKey> diffKeys(VarveScan scan, boolean skipsMissing) {
+    return pages(
+        "/diff",
+        "differences",
+        scan,
+        query -> query.addFlag(SKIP_MISSING, skipsMissing),
+        (node, response) -> ResponseJson.key(node));
+  }
+
+  /** Returns the commits that changed a range, newest first, page by page. */
+  public Stream<LogEntry> log(VarveScan range, boolean withRenewals) {
+    record Page(List<LogEntry> items, @Nullable Long next) {}
+    Function<Long, Page> fetch =
+        before -> {
+          RequestPaths.Query query =
+              RequestPaths.scan(range, null)
+                  .add("limit", range.pageSize())
+                  .addFlag("renewals", withRenewals)
+                  .add("before", before == Long.MAX_VALUE ? null : before);
+          return send.apply(Call.read(base + "/log" + query))
+              .read(
+                  page ->
+                      new Page(
+                          ResponseJson.list(
+                              page.required("commits"), JsonBinding.to(LogEntry.class)),
+                          ResponseJson.numberOrNull(page, "next")));
+        };
+    return Stream.iterate(
+            Optional.of(new Page(List.of(), Long.MAX_VALUE)),
+            Optional::isPresent,
+            page -> page.map(Page::next).map(fetch))
+        .flatMap(page -> page.orElseThrow().items().stream());
+  }
+
+  /** Returns the keys of a range that one commit changed, with their values, page by page. */
+  public Stream<KeyDifference> changes(long revision, VarveScan range, boolean skipsMissing) {
+    record Page(List<KeyDifference> items, @Nullable VarveScan rest) {}
+    Function<VarveScan, Page> fetch =
+        scan -> {
+          String query =
+              RequestPaths.scan(scan, null)
+                  .addFlag(SKIP_MISSING, skipsMissing)
+                  .add("limit", range.pageSize())
+                  .toString();
+          Response response =
+              send.apply(Call.read(base + "/revisions/" + revision + "/changes" + query));
+          return response.read(
+              page -> {
+                VarveKey next = ResponseJson.keyOrNull(page, "next");
+                return new Page(
+                    ResponseJson.list(
+                        page.required("differences"),
+                        node -> ResponseJson.difference(node, response.storeId())),
+                    next == null ? null : VarveScan.range(next, range.upperBound()));
+              });
+        };
+    return Stream.iterate(
+            Optional.of(new Page(List.of(), range)),
+            Optional::isPresent,
+            page -> page.map(Page::rest).map(fetch))
+        .flatMap(page -> page.orElseThrow().items().stream());
+  }
+
+  /** Converts an item of a response to an entry or a key. */
+  private interface Item<T> {
+    T of(JsonNode node, Response response);
+  }
+
+  /**
+   * Scans a range page by page, and returns the items of all pages. Unless {@code filter} is null,
+   * it is added to the URL of every request, and must be an encoded query parameter such as {@code
+   * changedSince=5}.
+   */
+  private <T> Stream<T> pages(
+      VarveScan scan, boolean keysOnly, @Nullable String filter, Item<T> item) {
+    String options = keysOnly ? "keysOnly=true" : null;
+    return pages("/entries", "entries", scan, query -> query.addAll(options).addAll(filter), item);
+  }
+
+  /**
+   * Requests one page after another from {@code path}, and returns the items of all pages. {@code
+   * member} is the name of the JSON field that contains the items of a page. {@code options} adds
+   * further query parameters to the URL of every request.
+   */
+  private <T> Stream<T> pages(
+      String path,
+      String member,
+      VarveScan scan,
+      Consumer<RequestPaths.Query> options,
+      Item<T> item) {
+    Function<String, ResponseJson.Page<T>> fetch =
+        token -> {
+          RequestPaths.Query query =
+              token.equals(FIRST)
+                  ? RequestPaths.scan(scan, point)
+                  : new RequestPaths.Query().add("pageToken", token);
+          options.accept(query.add("limit", scan.pageSize()));
+          Response response = send.apply(Call.read(base + path + query));
+          return response.read(
+              page -> ResponseJson.page(page, member, node -> item.of(node, response)));
+        };
+    // Each page is fetched when the previous page has been consumed.
+    return Stream.iterate(
+            Optional.of(new ResponseJson.Page<T>(List.of(), FIRST)),
+            Optional::isPresent,
+            page -> page.map(ResponseJson.Page::next).map(fetch))
+        .flatMap(page -> page.orElseThrow().items().stream());
+  }
+}

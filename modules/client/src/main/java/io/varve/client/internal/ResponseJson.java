@@ -1,0 +1,345 @@
+package io.varve.client.internal;
+
+import io.varve.client.CommitOutcome;
+import io.varve.client.ConditionalTransaction;
+import io.varve.client.DeleteResult;
+import io.varve.client.OperationResult;
+import io.varve.client.OperationResults;
+import io.varve.client.PutResult;
+import io.varve.client.VarveEntry;
+import io.varve.client.VarveKey;
+import io.varve.client.VarveProblem;
+import io.varve.client.VarveScan;
+import io.varve.client.VarveValue;
+import io.varve.client.bulk.BulkChunk;
+import io.varve.client.bulk.BulkResult;
+import io.varve.client.history.ChangedEntry;
+import io.varve.client.history.KeyDifference;
+import io.varve.client.history.KeyHistory;
+import io.varve.client.history.KeyVersion;
+import io.varve.client.history.RevertResult;
+import io.varve.client.internal.http.ClusterView;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Reads the JSON of the server's responses. Unknown members are ignored, so that the server may add
+ * new ones. All methods throw {@link tools.jackson.core.JacksonException} or {@link
+ * IllegalArgumentException} if a member is missing or has another form.
+ */
+public final class ResponseJson {
+  /**
+   * The mapper for the JSON of the API. It accepts strings of any length, because the server
+   * decides how large a response may be.
+   */
+  public static final JsonMapper MAPPER =
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
+                  .build())
+          .build();
+
+  private static final String BASE64 = "base64";
+  private static final String REVISION = "revision";
+  private static final String DURABLE_REVISION = "durableRevision";
+
+  private ResponseJson() {}
+
+  public static JsonNode parse(byte[] json) {
+    return object(MAPPER.readTree(json));
+  }
+
+  public static JsonNode parse(String json) {
+    return object(MAPPER.readTree(json));
+  }
+
+  private static JsonNode object(JsonNode node) {
+    if (!node.isObject()) {
+      throw new IllegalArgumentException("not an object");
+    }
+    return node;
+  }
+
+  /** Returns the member, or null if it is missing or is null itself. */
+  public static @Nullable JsonNode optional(JsonNode object, String name) {
+    JsonNode member = object.get(name);
+    return member == null || member.isNull() ? null : member;
+  }
+
+  public static long number(JsonNode object, String name) {
+    return object.required(name).longValue();
+  }
+
+  static @Nullable Long numberOrNull(JsonNode object, String name) {
+    JsonNode member = optional(object, name);
+    return member == null ? null : member.longValue();
+  }
+
+  public static String text(JsonNode object, String name) {
+    return object.required(name).stringValue();
+  }
+
+  public static @Nullable String textOrNull(JsonNode object, String name) {
+    JsonNode member = optional(object, name);
+    return member == null ? null : member.stringValue();
+  }
+
+  private static String textOr(JsonNode object, String name, String otherwise) {
+    String text = textOrNull(object, name);
+    return text == null ? otherwise : text;
+  }
+
+  public static boolean isTrue(JsonNode object, String name) {
+    JsonNode member = optional(object, name);
+    return member != null && member.booleanValue();
+  }
+
+  /** Converts the elements of an array. Returns an empty list if the array is missing or null. */
+  public static <T> List<T> list(JsonNode array, Function<JsonNode, T> item) {
+    return array.valueStream().map(item).toList();
+  }
+
+  private static byte[] bytes(JsonNode node) {
+    return node.isObject()
+        ? Base64.getDecoder().decode(text(node, BASE64))
+        : Utf8.encode(node.stringValue());
+  }
+
+  public static VarveKey key(JsonNode object) {
+    return asKey(object.required("key"));
+  }
+
+  static VarveKey asKey(JsonNode key) {
+    return VarveKey.of(bytes(key));
+  }
+
+  /** Reads an object with {@code start} and {@code end}, either of which may be missing. */
+  public static VarveScan range(JsonNode range) {
+    return VarveScan.range(keyOrNull(range, "start"), keyOrNull(range, "end"));
+  }
+
+  public static KeyHistory history(JsonNode history) {
+    return new KeyHistory(
+        key(history),
+        list(history.required("versions"), ResponseJson::version),
+        isTrue(history, "more"));
+  }
+
+  private static KeyVersion version(JsonNode version) {
+    return new KeyVersion(
+        number(version, REVISION),
+        isTrue(version, "deleted") ? null : value(version),
+        Instant.parse(text(version, "time")),
+        textOrNull(version, "author"),
+        textOrNull(version, "message"));
+  }
+
+  public static RevertResult reverted(JsonNode response) {
+    return JsonBinding.to(
+            RevertResult.class,
+            json -> {
+              json.put("leftAlone", response.path("leftAlone").asLong(0))
+                  .putObject("leftOut")
+                  .put("skippedRanges", 0)
+                  .setAll(response.asObject());
+              return json;
+            })
+        .apply(response);
+  }
+
+  public static DeleteResult deleted(JsonNode response) {
+    return new DeleteResult(
+        number(response, REVISION), response.required("deleted").booleanValue());
+  }
+
+  /** Reads the conflicts of a transaction; empty if the problem names none. */
+  public static List<CommitOutcome.Conflict> conflicts(JsonNode problem) {
+    return list(problem.path("conflicts"), JsonBinding.to(CommitOutcome.Conflict.class));
+  }
+
+  public static @Nullable VarveKey keyOrNull(JsonNode object, String name) {
+    JsonNode key = optional(object, name);
+    return key == null ? null : VarveKey.of(bytes(key));
+  }
+
+  public static VarveValue value(JsonNode object) {
+    return VarveValue.of(bytes(object.required("value")), textOrNull(object, "contentType"))
+        .expiringAt(expiresAt(object));
+  }
+
+  public static @Nullable Instant expiresAt(JsonNode object) {
+    String time = textOrNull(object, "expiresAt");
+    return time == null ? null : Instant.parse(time);
+  }
+
+  public static VarveEntry entry(JsonNode entry, String storeId) {
+    return new VarveEntry(key(entry), value(entry), number(entry, REVISION), storeId);
+  }
+
+  /**
+   * Reads a node's view of its cluster.
+   *
+   * @throws IllegalArgumentException if the node has no view yet
+   */
+  public static ClusterView cluster(JsonNode response) {
+    Map<String, String> members = new LinkedHashMap<>();
+    for (JsonNode member : response.required("members")) {
+      members.put(text(member, "id"), text(member, "http"));
+    }
+    if (members.isEmpty() && response.has("node")) {
+      throw new IllegalArgumentException("The cluster is being formed.");
+    }
+    return members.isEmpty()
+        ? ClusterView.STANDALONE
+        : new ClusterView(
+            text(response, "node"),
+            number(response, "term"),
+            textOrNull(response, "leader"),
+            members);
+  }
+
+  /**
+   * A page of a scan.
+   *
+   * @param items entries or keys
+   * @param next the token of the next page; null on the last
+   */
+  record Page<T>(List<T> items, @Nullable String next) {}
+
+  static <T> Page<T> page(JsonNode page, String member, Function<JsonNode, T> item) {
+    return new Page<>(list(page.required(member), item), textOrNull(page, "nextPageToken"));
+  }
+
+  public static PutResult put(JsonNode response, String storeId) {
+    return new PutResult(
+        number(response, REVISION), response.required("created").booleanValue(), storeId);
+  }
+
+  public static ConditionalTransaction.Result oneShot(JsonNode response, String storeId) {
+    return new ConditionalTransaction.Result(
+        response.required("succeeded").booleanValue(),
+        number(response, REVISION),
+        number(response, DURABLE_REVISION),
+        results(response, storeId));
+  }
+
+  static OperationResults results(JsonNode response, String storeId) {
+    return new OperationResults(
+        list(response.required("results"), result -> result(result, storeId)));
+  }
+
+  private static OperationResult result(JsonNode result, String storeId) {
+    String operation = result.propertyNames().iterator().next();
+    JsonNode content = result.required(operation);
+    return switch (operation) {
+      case "get" -> {
+        JsonNode entry = optional(content, "entry");
+        yield new OperationResult.Got(entry == null ? null : entry(entry, storeId));
+      }
+      case "put" -> {
+        String made = textOrNull(content, "key");
+        yield made == null ? new OperationResult.Written() : new OperationResult.Appended(made);
+      }
+      case "delete" -> new OperationResult.Deleted(isTrue(content, "deleted"));
+      case "scan" ->
+          new OperationResult.Scanned(entries(content, storeId), isTrue(content, "more"));
+      case "add" -> new OperationResult.Added(number(content, "value"));
+      case "count" -> new OperationResult.Counted(number(content, "keys"));
+      case "touch" -> new OperationResult.Touched(isTrue(content, "touched"));
+      case "enqueue" -> new OperationResult.Enqueued(content.required("id").stringValue());
+      case "acknowledge", "fence" -> new OperationResult.Written();
+      case "pop" -> popped(content, storeId);
+      case "deleteRange" -> deletedRange(content);
+      default -> throw new IllegalArgumentException("an unknown operation");
+    };
+  }
+
+  private static List<VarveEntry> entries(JsonNode content, String storeId) {
+    return list(content.required("entries"), entry -> entry(entry, storeId));
+  }
+
+  public static OperationResult.Popped popped(JsonNode content, String storeId) {
+    return new OperationResult.Popped(entries(content, storeId), isTrue(content, "more"));
+  }
+
+  static OperationResult.RangeDeleted deletedRange(JsonNode content) {
+    return new OperationResult.RangeDeleted(number(content, "keys"), isTrue(content, "more"));
+  }
+
+  /** Reads an entry of a response to {@code changedSince}: a key that was put or deleted. */
+  static ChangedEntry changed(JsonNode entry) {
+    return new ChangedEntry(key(entry), valueOrNull(entry), number(entry, REVISION));
+  }
+
+  static KeyDifference difference(JsonNode difference, String storeId) {
+    VarveKey key = key(difference);
+    return new KeyDifference(
+        key,
+        side(key, optional(difference, "before"), storeId),
+        side(key, optional(difference, "after"), storeId));
+  }
+
+  private static @Nullable VarveEntry side(VarveKey key, @Nullable JsonNode side, String storeId) {
+    return side == null ? null : new VarveEntry(key, value(side), number(side, REVISION), storeId);
+  }
+
+  /**
+   * Reads a chunk of a bulk load. {@code before} is the part of the load that was committed
+   * earlier.
+   */
+  static BulkChunk chunk(JsonNode line, BulkResult before) {
+    long operations = number(line, "operations");
+    JsonNode rate = optional(line, "opsPerSecond");
+    return new BulkChunk(
+        before.chunks() + 1,
+        operations,
+        number(line, REVISION),
+        rate == null ? 0 : rate.doubleValue(),
+        before.operations() + operations);
+  }
+
+  public static @Nullable VarveValue valueOrNull(JsonNode object) {
+    return optional(object, "value") == null ? null : value(object);
+  }
+
+  public static CommitOutcome.Committed committed(JsonNode response) {
+    return new CommitOutcome.Committed(
+        number(response, REVISION),
+        number(response, DURABLE_REVISION),
+        list(response.path("generatedKeys"), JsonNode::stringValue));
+  }
+
+  public static VarveProblem problem(int status, JsonNode problem) {
+    Map<String, Object> members = MAPPER.treeToValue(problem, new TypeReference<>() {});
+    members.values().removeIf(Objects::isNull);
+    return new VarveProblem(
+        status,
+        text(problem, "code"),
+        textOr(problem, "detail", textOr(problem, "title", "")),
+        isTrue(problem, "retryable"),
+        members);
+  }
+
+  /** Returns the problem in a line of a stream, or null if it is an ordinary line. */
+  public static @Nullable VarveProblem problemInLine(JsonNode line) {
+    JsonNode problem = optional(line, "problem");
+    JsonNode told = problem == null ? line : problem;
+    if (optional(told, "code") == null) {
+      return null;
+    }
+    JsonNode status = optional(told, "status");
+    return problem(status == null ? 0 : status.intValue(), told);
+  }
+}

@@ -1,0 +1,143 @@
+package io.varve.client.internal;
+
+import io.varve.client.VarveClient;
+import io.varve.client.VarveEntry;
+import io.varve.client.VarveException;
+import io.varve.client.VarveKey;
+import io.varve.client.VarveScan;
+import io.varve.client.internal.http.Backoff;
+import io.varve.client.internal.http.Call;
+import io.varve.client.internal.http.Endpoint;
+import io.varve.client.internal.http.HttpTransport;
+import io.varve.client.internal.http.StreamedResponse;
+import java.time.Instant;
+import java.util.Spliterators;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.apache.hc.client5.http.utils.DateUtils;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries of {@link VarveClient#scanAll}. If a node of a cluster fails, the scan continues on
+ * another node, at the same revision and after the last key. Only one thread may read the entries,
+ * but any thread may close the stream.
+ */
+public final class StreamedScan extends Spliterators.AbstractSpliterator<VarveEntry> {
+  private static final String STORE_ID = "Varve-Store-Id";
+
+  private final HttpTransport transport;
+  private final VarveScan range;
+
+  /** The revision at which the scan resumes. */
+  private final @Nullable String revision;
+
+  /** Whether another node can continue a scan that has failed. */
+  private final boolean isOfCluster;
+
+  /** The {@code Date} of the first response, or null. */
+  private final @Nullable String date;
+
+  private volatile StreamedResponse response;
+  private volatile boolean isClosed;
+  private EntryStreamReader reader;
+  private @Nullable VarveKey lastKey;
+  private boolean isResumed;
+  private boolean isDone;
+
+  private StreamedScan(HttpTransport transport, VarveScan range) {
+    super(Long.MAX_VALUE, ORDERED | NONNULL);
+    StreamedResponse first = transport.open(call(range, null));
+    this.transport = transport;
+    this.range = range;
+    this.date = first.header("Date").orElse(null);
+    this.response = first;
+    this.reader = new EntryStreamReader(first);
+    this.revision = first.header("Varve-Revision").orElse(null);
+    this.isOfCluster = first.header(Endpoint.NODE_HEADER).isPresent();
+  }
+
+  /** Requests the entries of a range. The caller must close the stream. */
+  public static Stream<VarveEntry> open(HttpTransport transport, VarveScan range) {
+    var scan = new StreamedScan(transport, range);
+    return StreamSupport.stream(scan, false).onClose(scan::close);
+  }
+
+  private static Call call(VarveScan range, @Nullable String point) {
+    return Call.read("/v1/entries" + RequestPaths.scan(range, point))
+        .header("Accept", "application/x-ndjson");
+  }
+
+  @Override
+  public boolean tryAdvance(Consumer<? super VarveEntry> action) {
+    VarveEntry entry = isDone ? null : next();
+    if (entry == null) {
+      isDone = true;
+      return false;
+    }
+    lastKey = entry.key();
+    action.accept(entry);
+    return true;
+  }
+
+  private @Nullable VarveEntry next() {
+    Backoff backoff = null;
+    while (true) {
+      try {
+        VarveEntry entry = reader.next();
+        while (isResumed && entry != null && isSurplus(entry)) {
+          entry = reader.next();
+        }
+        return entry;
+      } catch (VarveException e) {
+        backoff = backoff == null ? transport.backoff() : backoff;
+        // A token can expire during a long scan, and the next request has the renewed token.
+        boolean mayResume = e.code().equals("UNAUTHENTICATED") || (isOfCluster && e.isTransient());
+        if (revision == null || isClosed || !mayResume || !backoff.pause(e.retryAfter())) {
+          throw e;
+        }
+        resume(e);
+      }
+    }
+  }
+
+  /**
+   * Returns whether an entry of a resumed scan must be left out. Besides the last key, a read at a
+   * revision has the entries that had expired when the scan began, but were not yet removed.
+   */
+  private boolean isSurplus(VarveEntry entry) {
+    Instant expiry = entry.value().expiresAt().orElse(null);
+    Instant began = expiry == null || date == null ? null : DateUtils.parseStandardDate(date);
+    return entry.key().equals(lastKey) || (began != null && !began.isBefore(expiry));
+  }
+
+  private void resume(VarveException failure) {
+    response.close();
+    transport.streamEnded(response.node(), failure);
+    StreamedResponse next = transport.open(call(rest(), "revision=" + revision));
+    boolean isSameStore = next.header(STORE_ID).equals(response.header(STORE_ID));
+    response = next;
+    if (isClosed || !isSameStore) {
+      close();
+      throw failure;
+    }
+    reader = new EntryStreamReader(next);
+    isResumed = true;
+  }
+
+  /** Returns the range that is left. Going forward, it begins with the last key again. */
+  private VarveScan rest() {
+    if (lastKey == null) {
+      return range;
+    }
+    VarveKey start = range.prefix() == null ? range.start() : range.prefix();
+    return range.reverse()
+        ? VarveScan.range(start, lastKey).reversed()
+        : VarveScan.range(lastKey, range.upperBound());
+  }
+
+  private void close() {
+    isClosed = true;
+    response.close();
+  }
+}

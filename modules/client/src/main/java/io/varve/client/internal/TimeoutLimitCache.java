@@ -1,0 +1,30 @@
+package io.varve.client.internal;
+
+import io.varve.client.internal.http.Call;
+import io.varve.client.internal.http.HttpTransport;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Caches the longest transaction timeout that the server allows. Thread-safe. */
+public final class TimeoutLimitCache {
+  /** How long the cached value is used, because a server can restart with a different limit. */
+  private static final Duration KEEP = Duration.ofSeconds(10);
+
+  private record Known(Duration timeout, long readNanos) {}
+
+  private volatile @Nullable Known known;
+
+  Duration get(HttpTransport transport) {
+    long nowNanos = transport.runtime().nanoTime().getAsLong();
+    Known last = known;
+    if (last == null || nowNanos - last.readNanos() > KEEP.toNanos()) {
+      Duration timeout =
+          transport
+              .send(Call.read("/v1/limits"))
+              .read(limits -> Duration.parse(ResponseJson.text(limits, "transactionMaxTimeout")));
+      last = new Known(timeout, nowNanos);
+      known = last;
+    }
+    return last.timeout();
+  }
+}

@@ -1,0 +1,70 @@
+"""The Python client of Varve. `varve.Client` blocks, and `varve.asyncio.Client` is its twin."""
+
+from ._blocking.client import Client
+from ._blocking.configuration import Configuration
+from ._blocking.leases import Lock
+from ._blocking.transaction import Transaction
+from ._blocking.watch import Watch
+from ._blocking.worker import Worker
+from ._errors import (
+    ConflictError,
+    ForbiddenError,
+    HistoryGoneError,
+    LeaseLostError,
+    RejectedError,
+    UnauthenticatedError,
+    UnavailableError,
+    UnknownOutcomeError,
+    VarveError,
+)
+from ._model import Change, Commit, Difference, Entry, Job, Outcome, Reverted, Version
+from ._operations import (
+    Absent,
+    Add,
+    Condition,
+    Delete,
+    Enqueue,
+    Exists,
+    Fence,
+    Get,
+    Operation,
+    Put,
+    Unchanged,
+)
+
+__all__ = [
+    "Absent",
+    "Add",
+    "Change",
+    "Client",
+    "Commit",
+    "Condition",
+    "Configuration",
+    "ConflictError",
+    "Delete",
+    "Difference",
+    "Enqueue",
+    "Entry",
+    "Exists",
+    "Fence",
+    "ForbiddenError",
+    "Get",
+    "HistoryGoneError",
+    "Job",
+    "LeaseLostError",
+    "Lock",
+    "Operation",
+    "Outcome",
+    "Put",
+    "RejectedError",
+    "Reverted",
+    "Transaction",
+    "UnauthenticatedError",
+    "UnavailableError",
+    "Unchanged",
+    "UnknownOutcomeError",
+    "VarveError",
+    "Version",
+    "Watch",
+    "Worker",
+]

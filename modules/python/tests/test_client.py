@@ -1,0 +1,179 @@
+"""What only Python has: fork, threads and canceled tasks. Needs a server at VARVE_URL."""
+
+import asyncio
+import os
+import pickle
+import queue
+import socket
+import threading
+import unittest
+import uuid
+from concurrent.futures import ThreadPoolExecutor
+
+import httpx
+
+import varve
+import varve.asyncio
+
+URL = httpx.URL(os.environ["VARVE_URL"])
+PATIENCE = 60
+
+
+def slots() -> int:
+    tables = httpx.get(URL.join("/v1/status")).json()["tables"]
+    return next(table["used"] for table in tables if table["name"] == "client_slots")
+
+
+def in_child(work) -> int:
+    """Starts `work` in a forked process, which exits with 0 if `work` returns True."""
+    if (process := os.fork()) == 0:
+        try:
+            os._exit(0 if work() else 1)
+        finally:
+            os._exit(2)
+    return process
+
+
+class BlockingTest(unittest.TestCase):
+    def setUp(self):
+        self.client = self.enterContext(varve.Client())
+        self.key = f"python/{uuid.uuid4()}/"
+
+    def add(self, times):
+        for _ in range(times):
+            self.client.commit(varve.Add(self.key))
+        return True
+
+    def test_forked_processes_do_not_share_call_ids_or_connections(self):
+        self.add(1)
+        children = [in_child(lambda: self.add(30)) for _ in range(3)]
+        self.add(30)
+        self.assertEqual([os.waitpid(child, 0)[1] for child in children], [0, 0, 0])
+        self.assertEqual(self.client.get(self.key).text, "121")
+
+    def test_forked_process_neither_holds_nor_releases_the_lock(self):
+        manager = self.client.lock(self.key)
+        with manager as lock:
+            child = in_child(lambda: not lock.is_held and not manager.__exit__(None, None, None))
+            self.assertEqual(os.waitpid(child, 0)[1], 0)
+            self.assertTrue(self.client.commit(when=[lock.fence]).succeeded)
+
+    def test_forked_process_follows_the_configuration(self):
+        seen = queue.Queue()
+        self.client.put(self.key + "limit", "1")
+
+        def follow():
+            self.client.put(self.key + "limit", "2")
+            _ = configuration.current
+            while seen.get(timeout=PATIENCE) != "2":
+                pass
+            return True
+
+        with self.client.configuration(
+            self.key, lambda entries: seen.put(entries["limit"].text)
+        ) as configuration:
+            self.assertEqual(os.waitpid(in_child(follow), 0)[1], 0)
+
+    def test_threads_reuse_their_slots(self):
+        before = slots()
+        list(ThreadPoolExecutor(8).map(self.add, [40] * 8))
+        self.assertEqual(self.client.get(self.key).text, "320")
+        self.assertLessEqual(slots() - before, 8)
+
+    def test_dead_node_is_skipped_and_the_token_is_asked_again(self):
+        asked = []
+        urls = ["http://127.0.0.1:1", str(URL)]
+        with varve.Client(urls, token=lambda: asked.append(1) or "token") as client:
+            self.assertIsNone(client.get(self.key))
+        self.assertEqual(len(asked), 2)
+
+    def test_unreachable_server_gives_a_known_outcome(self):
+        with (
+            varve.Client("http://127.0.0.1:1", retry_for=0) as client,
+            self.assertRaises(varve.UnavailableError) as raised,
+        ):
+            client.put(self.key, "")
+        self.assertEqual(pickle.loads(pickle.dumps(raised.exception)).code, "NO_RESPONSE")
+
+    def test_binary_keys_and_values_stay_as_they_are(self):
+        key, value = self.key.encode() + b"\xff\xff", bytes(range(256))
+        self.client.put(key, value)
+        self.assertEqual([(e.key, e.value) for e in self.client.scan(key)], [(key, value)])
+
+    def test_lost_lock_is_told(self):
+        lost = threading.Event()
+        with (
+            self.assertRaises(varve.LeaseLostError),
+            self.client.lock(self.key, lease=3, on_lost=lost.set) as lock,
+        ):
+            httpx.post(URL.join("/v1/locks/release"), json={"lock": self.key, "token": lock.token})
+            self.assertTrue(lost.wait(PATIENCE))
+
+
+class AsyncioTest(unittest.IsolatedAsyncioTestCase):
+    async def asyncSetUp(self):
+        self.key = f"python/{uuid.uuid4()}"
+        self.held = asyncio.Queue()
+        proxy = await self.enterAsyncContext(await asyncio.start_server(self.relay, "127.0.0.1"))
+        url = f"http://127.0.0.1:{proxy.sockets[0].getsockname()[1]}"
+        self.client = await self.enterAsyncContext(varve.asyncio.Client(url))
+
+    async def relay(self, reader, writer):
+        """Forwards a connection, but keeps back the puts that have the message `hold`."""
+        replies, server = await asyncio.open_connection(URL.host, URL.port)
+
+        async def respond():
+            while data := await replies.read(65536):
+                writer.write(data)
+
+        responding = asyncio.create_task(respond())
+        while data := await reader.read(65536):
+            if b"Varve-Message: hold" in data:
+                self.held.put_nowait(data if data.endswith(b"late") else data + b"late")
+                await reader.read()
+            else:
+                server.write(data)
+        responding.cancel()
+        server.close()
+        writer.close()
+
+    async def test_canceled_write_cannot_overtake_a_later_write(self):
+        await self.client.put(self.key, "first")
+        writing = asyncio.create_task(self.client.put(self.key, "late", message="hold"))
+        request = await self.held.get()
+        writing.cancel()
+        await asyncio.wait([writing])
+        await self.client.put(self.key, "last")
+
+        with socket.create_connection((URL.host, URL.port)) as late:
+            late.sendall(request)
+            self.assertTrue(late.recv(8).startswith(b"HTTP"))
+        self.assertEqual((await self.client.get(self.key)).text, "last")
+
+    async def test_canceled_holder_releases_its_lock(self):
+        acquired = asyncio.Event()
+
+        async def hold():
+            async with self.client.lock(self.key, lease=3600):
+                acquired.set()
+                await asyncio.Event().wait()
+
+        holder = asyncio.create_task(hold())
+        await acquired.wait()
+        holder.cancel()
+        await asyncio.wait([holder])
+        async with self.client.lock(self.key, timeout=0) as lock:
+            self.assertTrue(lock.is_held)
+
+    async def test_transaction_cannot_commit_after_a_canceled_read(self):
+        async def work(transaction):
+            transaction.put(self.key, "in doubt")
+            reading = asyncio.create_task(transaction.get(self.key))
+            await asyncio.sleep(0)
+            reading.cancel()
+            await asyncio.wait([reading])
+            transaction.put(self.key, "half")
+
+        with self.assertRaises(varve.VarveError):
+            await self.client.transact(work)
+        self.assertIsNone(await self.client.get(self.key))

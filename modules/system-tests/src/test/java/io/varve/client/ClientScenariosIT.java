@@ -1,0 +1,150 @@
+package io.varve.client;
+
+import static io.varve.ServerProcess.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.ServerProcess;
+import io.varve.UnreliableProxy;
+import io.varve.UnreliableProxy.Fault;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The three clients, as they are published, against one suite of scenarios. */
+@Tag("system")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class ClientScenariosIT {
+  private static final Path FILE =
+      Path.of("modules/system-tests/src/test/resources/clients/scenarios.yaml");
+  private static final long SEED = Long.getLong("varve.seed", 98);
+
+  private final JsonNode scenarios =
+      JsonMapper.shared().valueToTree(new Yaml().load(Files.readString(FILE)));
+  @AutoClose private final ServerProcess server;
+  private final URI uri;
+
+  ClientScenariosIT(@TempDir Path directory) throws IOException {
+    server = ServerProcess.start(directory, "server", List.of("-Xmx256m"));
+    uri = URI.create("http://127.0.0.1:" + server.port());
+  }
+
+  Stream<Arguments> everyScenarioOfEveryClient() {
+    return Stream.of(Driver.Kind.values())
+        .flatMap(
+            kind ->
+                scenarios.propertyNames().stream()
+                    .filter(
+                        name ->
+                            !scenarios.get(name).at("/0/except").asString("").equals(kind.name()))
+                    .map(name -> Arguments.of(kind, name)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("everyScenarioOfEveryClient")
+  void scenario_passesThroughAnUnreliableProxy(Driver.Kind kind, String name) throws IOException {
+    EnumSet<Fault> faults = EnumSet.complementOf(EnumSet.of(Fault.HOLD));
+    String prefix = kind + "/" + UUID.randomUUID() + "/";
+    Map<String, JsonNode> named = new HashMap<>();
+    try (var proxy =
+            new UnreliableProxy(List.of(server.port()), faults, 5, SEED + name.hashCode());
+        Driver client = kind.start(proxy.uri());
+        Driver direct = new JavaDriver(uri)) {
+      for (JsonNode written : scenarios.get(name)) {
+        if (written.has("call")) {
+          ObjectNode step = resolve(written, prefix, named);
+          Driver driver = step.has("direct") ? direct : client;
+          if (step.has("eventually")) {
+            await().atMost(PATIENCE).untilAsserted(() -> run(driver, step));
+          } else {
+            named.put(step.path("as").asString(""), run(driver, step));
+          }
+        }
+      }
+    }
+  }
+
+  @Tag("smoke")
+  @ParameterizedTest
+  @EnumSource(Driver.Kind.class)
+  void writes_areAppliedOnce(Driver.Kind kind) throws IOException {
+    scenario_passesThroughAnUnreliableProxy(kind, "writesAreAppliedOnce");
+  }
+
+  private static ObjectNode resolve(JsonNode step, String prefix, Map<String, JsonNode> named) {
+    String json = step.toString().replace("\"~", '"' + prefix);
+    for (Map.Entry<String, JsonNode> each : named.entrySet()) {
+      json = json.replace("\"$" + each.getKey() + '"', each.getValue().toString());
+    }
+    return JsonMapper.shared().readTree(json).asObject();
+  }
+
+  private static JsonNode run(Driver driver, ObjectNode step) throws IOException {
+    JsonNode call =
+        step.deepCopy().without(List.of("result", "error", "as", "direct", "eventually"));
+    JsonNode reply = JsonMapper.shared().readTree(driver.call(call).toString());
+    assertThat(reply.path("error")).as("%s", step).isEqualTo(step.path("error"));
+    if (step.has("result")) {
+      assertThat(reply.path("result")).as("%s", step).isEqualTo(step.path("result"));
+    }
+    return reply.path("result");
+  }
+
+  @Test
+  void python_survivesForksThreadsAndCanceledTasks() throws IOException {
+    assertThat(
+            run(ClientProject.PYTHON, "python -m unittest discover \"$ROOT/modules/python/tests\""))
+        .containsPattern("Ran [1-9]\\d* tests");
+  }
+
+  @Test
+  void typescript_handlesSignalsAndNumbers_andHasItsTypes() throws IOException {
+    String script =
+        """
+        source="$ROOT/modules/typescript"
+        cp "$source/test/client.test.ts" "$ROOT/docs/examples/service/service.ts" .
+        "$source/node_modules/.bin/tsc" --noEmit --strict --module nodenext --target es2024 \\
+          --typeRoots "$source/node_modules/@types" --types node client.test.ts service.ts
+        node --test --test-reporter=tap client.test.ts
+        """;
+    assertThat(run(ClientProject.TYPESCRIPT, script)).containsPattern("# pass [1-9]");
+  }
+
+  @ParameterizedTest
+  @EnumSource(ClientProject.class)
+  void readme_runs(ClientProject project) throws IOException {
+    String script =
+        project == ClientProject.PYTHON
+            ? "sed -n '/^```python/,/^```$/{/^```/!p}' \"$ROOT/modules/python/README.md\" | sed"
+                + " \"s,http://localhost:8080,$VARVE_URL,\" | python -"
+            : "sed -n '/^```ts/,/^```$/{/^```/!p}' \"$ROOT/modules/typescript/README.md\" | sed"
+                + " \"s,http://localhost:8080,$VARVE_URL,\" >readme.ts; node readme.ts";
+    assertThat(run(project, script)).contains("limit is 100");
+  }
+
+  private String run(ClientProject project, String script) throws IOException {
+    return project.installed().run(script, Map.of("VARVE_URL", uri.toString()));
+  }
+}

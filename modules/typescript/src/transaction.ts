@@ -1,0 +1,215 @@
+import { ConflictError, UnavailableError, VarveError } from './errors.ts';
+import { duration, type Json, toUrl } from './json.ts';
+import {
+  Bounds,
+  conditionJson,
+  Entry,
+  type Fence,
+  type Key,
+  keyOf,
+  operationJson,
+  type Range,
+  type Value,
+} from './model.ts';
+import { Backoff, post, type Transport, withMessage } from './transport.ts';
+
+const CONFLICT_MS = 60_000;
+const PAGE_ENTRIES = 1000;
+const ENDED = /^(TRANSACTION_(EXPIRED|FINISHED|NOT_FOUND)|WRONG_STEP)$/;
+
+// A browser has no such context, and so cannot notice a write inside the function of a transaction.
+const hooks = globalThis.process?.getBuiltinModule?.('node:async_hooks');
+const current = hooks && new hooks.AsyncLocalStorage<Transaction[]>();
+
+/** @internal */
+export interface TransactOptions {
+  timeoutMs?: number;
+  message?: string;
+  signal?: AbortSignal;
+}
+
+/**
+ * A serializable transaction. Its reads see one state of the store, and its own writes. Writes are
+ * buffered, and are sent with the next read or with the commit. After a request has failed, the
+ * transaction cannot commit, even if the application catches the error.
+ */
+export class Transaction {
+  readonly #transport: Transport;
+  readonly #options: TransactOptions;
+  readonly #turn: Key | undefined;
+  #path = '';
+  #steps = 0;
+  #buffer: Json[] = [];
+  #hasWrites = false;
+  #isOpen = true;
+  #failure: unknown;
+  /** The server takes the requests of a transaction one at a time. */
+  #lastRequest: Promise<unknown> = Promise.resolve();
+
+  private constructor(transport: Transport, options: TransactOptions, turn: Key | undefined) {
+    this.#transport = transport;
+    this.#options = options;
+    this.#turn = turn;
+  }
+
+  /** Returns the entry of a key, if the key exists. */
+  async get(key: Key): Promise<Entry | undefined> {
+    const { entry } = (await this.#read(operationJson({ get: key }))).get;
+    return entry ? new Entry(entry) : undefined;
+  }
+
+  /** Yields the entries of a range in the order of their keys. */
+  async *scan(range: Range = {}): AsyncGenerator<Entry> {
+    for (let bounds = new Bounds(range); !bounds.isEmpty; ) {
+      const { scan } = await this.#read({ scan: { ...bounds.json(), limit: PAGE_ENTRIES } });
+      for (const member of scan.entries) yield new Entry(member);
+      if (!scan.more) return;
+      bounds = bounds.after(keyOf(scan.entries.at(-1).key));
+    }
+  }
+
+  /** Writes a key. Without `ttlMs`, the key does not expire. */
+  put(key: Key, value: Value, options: { ttlMs?: number } = {}): void {
+    this.write(operationJson({ put: key, value, ttlMs: options.ttlMs }));
+  }
+
+  /** Deletes a key, if the key exists. */
+  delete(key: Key): void {
+    this.write(operationJson({ delete: key }));
+  }
+
+  /** Adds to a 64-bit counter, which is 0 while its key is absent. */
+  add(key: Key, delta: number | bigint = 1): void {
+    this.write(operationJson({ add: key, delta }));
+  }
+
+  /** Adds a job to a queue, if the transaction commits. */
+  enqueue(queue: string, value: Value, options: { delayMs?: number } = {}): void {
+    this.write(operationJson({ enqueue: queue, value, delayMs: options.delayMs }));
+  }
+
+  /** Lets the transaction commit only while a lock is held. Pass `Lock.fence`. */
+  require(fence: Fence): void {
+    this.write(conditionJson(fence));
+  }
+
+  /** @internal */
+  write(operation: Json): void {
+    this.#requireOpen();
+    this.#buffer.push(operation);
+    this.#hasWrites = true;
+  }
+
+  #requireOpen(): void {
+    if (this.#failure) throw this.#failure;
+    if (!this.#isOpen) {
+      throw new Error('The transaction has ended. Await all its calls inside its function.');
+    }
+  }
+
+  async #read(operation: Json): Promise<Json> {
+    this.#requireOpen();
+    const operations = [...this.#buffer.splice(0), operation];
+    const sent = this.#lastRequest.then(() => this.#send(operations));
+    this.#lastRequest = sent.catch((error) => {
+      this.#failure = error; // the server may or may not have the writes
+    });
+    return (await sent).results.at(-1);
+  }
+
+  async #send(operations: Json[]): Promise<Json> {
+    if (this.#failure) throw this.#failure;
+    const { signal, timeoutMs } = this.#options;
+    if (this.#path) {
+      const headers = operations.length > 1 ? { 'Varve-Step': String(++this.#steps) } : undefined;
+      const request = post(`${this.#path}/operations`, { operations }, { headers, signal });
+      return (await this.#transport.attempt(request)).json;
+    }
+    const body = { operations, numbered: true, timeout: timeoutMs && duration(timeoutMs) };
+    const headers = this.#turn ? { 'Turn-Key': toUrl(this.#turn), 'Turn-Wait': 'PT2S' } : undefined;
+    const { json } = await this.#transport.send(
+      post('/v1/transactions', body, { headers, signal }),
+    );
+    this.#path = `/v1/transactions/${json.id}`;
+    return json;
+  }
+
+  async #commit(): Promise<void> {
+    this.#isOpen = false;
+    await this.#lastRequest;
+    if (this.#failure) throw this.#failure;
+    if (!this.#hasWrites) return; // reads of one snapshot are serializable as they are
+    const { signal, message } = this.#options;
+    const headers = { 'Varve-Step': String(this.#steps + 1) };
+    const request = this.#path
+      ? post(`${this.#path}/commit`, { operations: this.#buffer }, { headers, signal })
+      : post('/v1/txn', { success: this.#buffer }, { signal });
+    try {
+      await this.#transport.write(withMessage(request, message));
+    } catch (error) {
+      this.#failure = error;
+      throw error;
+    }
+    this.#path = '';
+  }
+
+  async #end(): Promise<void> {
+    this.#isOpen = false;
+    await this.#lastRequest;
+    if (this.#path && !(this.#failure instanceof ConflictError)) {
+      const rollback = post(`${this.#path}/rollback`, {}, { timeoutMs: 2000 });
+      await this.#transport.attempt(rollback).catch(() => {}); // it also expires by itself
+    }
+  }
+
+  #mayRunAgain(): boolean {
+    const failure = this.#failure;
+    const hasEnded = failure instanceof VarveError && failure.name === 'VarveError';
+    return (
+      this.#path !== '' &&
+      (failure instanceof UnavailableError || (hasEnded && ENDED.test(failure.code)))
+    );
+  }
+
+  /** @internal */
+  static requireNone(transport: Transport): void {
+    if (current?.getStore()?.some((outer) => outer.#isOpen && outer.#transport === transport)) {
+      throw new Error(
+        'This write would commit inside the function of a transaction, and again with each retry of that function. Write through the transaction that the function receives.',
+      );
+    }
+  }
+
+  /** @internal */
+  static async run<T>(
+    transport: Transport,
+    work: (transaction: Transaction) => T | Promise<T>,
+    options: TransactOptions,
+  ): Promise<T> {
+    const giveUpAt = performance.now() + CONFLICT_MS;
+    let backoff: Backoff | undefined;
+    for (let turn: Key | undefined; ; ) {
+      options.signal?.throwIfAborted();
+      const transaction: Transaction = new Transaction(transport, options, turn);
+      const open = [...(current?.getStore() ?? []).filter((outer) => outer.#isOpen), transaction];
+      try {
+        const result = await (current ? current.run(open, work, transaction) : work(transaction));
+        await transaction.#commit();
+        await transaction.#end();
+        return result;
+      } catch (error) {
+        await transaction.#end();
+        const failure = transaction.#failure;
+        if (failure instanceof ConflictError && performance.now() < giveUpAt) {
+          const key = (failure.problem.conflicts as Json[])?.find((each) => each.key)?.key;
+          turn = key && keyOf(key);
+        } else {
+          backoff ??= new Backoff(transport.settings.retryForMs);
+          if (!transaction.#mayRunAgain() || !(await backoff.pause(failure, options.signal))) {
+            throw error;
+          }
+        }
+      }
+    }
+  }
+}

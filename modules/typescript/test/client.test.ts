@@ -1,0 +1,110 @@
+// What only JavaScript has: signals, promises and its numbers. Needs a server at VARVE_URL.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Client, UnavailableError, UnknownOutcomeError } from 'varve';
+
+const newKey = () => `typescript/${crypto.randomUUID()}`;
+
+test('an aborted write cannot overtake a later write', async () => {
+  const [key, control] = [newKey(), new AbortController()];
+  let sendLate = () => Promise.resolve(new Response());
+  using client = new Client({
+    fetch: (url, init) => {
+      if (init?.body !== 'late') return fetch(url, init);
+      sendLate = () => fetch(url, { ...init, signal: null });
+      control.abort();
+      return fetch(url, init);
+    },
+  });
+  const { signal } = control;
+  await assert.rejects(client.put(key, 'late', { signal }), { name: 'AbortError' });
+  await client.put(key, 'last');
+
+  assert.ok((await sendLate()).headers.has('Varve-Store-Id'));
+  assert.equal((await client.get(key))?.text(), 'last');
+});
+
+test('a lost response gives an unknown outcome, and an unreachable server does not', async () => {
+  using losing = new Client({
+    retryForMs: 0,
+    fetch: async (url, init) => {
+      const response = await fetch(url, init);
+      return init?.method === 'PUT' ? Promise.reject(new TypeError()) : response;
+    },
+  });
+  using unreachable = new Client({ url: 'http://127.0.0.1:2', retryForMs: 0 });
+
+  await assert.rejects(losing.put(newKey(), ''), UnknownOutcomeError);
+  await assert.rejects(unreachable.put(newKey(), ''), UnavailableError);
+});
+
+test('a dead node is skipped, and the token is asked again', async () => {
+  let asked = 0;
+  const url = ['http://127.0.0.1:2', String(process.env.VARVE_URL)];
+  using client = new Client({ url, token: async () => `token-${++asked}` });
+
+  assert.equal(await client.get(newKey()), undefined);
+  assert.equal(asked, 2);
+});
+
+test('concurrent writes reuse their slots', async () => {
+  const slots = new Set<string>();
+  using client = new Client({
+    fetch: (url, init) => {
+      const id = new Headers(init?.headers).get('Varve-Call-Id');
+      if (id) slots.add(id.replace(/\d+$/, ''));
+      return fetch(url, init);
+    },
+  });
+  const key = newKey();
+  for (let round = 0; round < 20; round++) {
+    await Promise.all(Array.from({ length: 8 }, () => client.commit([{ add: key, delta: 1 }])));
+  }
+
+  assert.equal((await client.get(key))?.text(), '160');
+  assert.equal(slots.size, 8);
+});
+
+test('values that would silently change are refused', async () => {
+  using client = new Client();
+  for (const value of [{ a: Number.NaN }, new Map(), 'half \ud800', new ArrayBuffer(1)]) {
+    await assert.rejects(client.put(newKey(), value), TypeError);
+  }
+  await assert.rejects(client.commit([{ add: newKey(), delta: 2 ** 60 }]), RangeError);
+});
+
+test('binary keys and values stay as they are', async () => {
+  using client = new Client();
+  const key = Uint8Array.of(...new TextEncoder().encode(newKey()), 0xff, 0xff);
+  const value = Uint8Array.from({ length: 100_000 }, (_, at) => at);
+  await client.put(key, value);
+
+  const found = [];
+  for await (const entry of client.scan({ prefix: key })) found.push([entry.key, entry.bytes()]);
+  assert.deepEqual(found, [[key, value]]);
+});
+
+test('an aborted waiter leaves the line, and an aborted watch ends its loop', async () => {
+  using client = new Client();
+  const [name, control] = [newKey(), new AbortController()];
+  const first = await client.lock(name);
+  const commits = await client.watch({ prefix: name, signal: control.signal });
+  const next = commits[Symbol.asyncIterator]().next();
+  const waiter = client.lock(name, { leaseMs: 3_600_000, signal: control.signal });
+  await client.get(name);
+  control.abort();
+
+  await assert.rejects(waiter, { name: 'AbortError' });
+  assert.ok((await next).done);
+  assert.ok(await first.release());
+  await using second = await client.lock(name, { timeoutMs: 0 });
+  assert.ok(second.token > first.token);
+});
+
+test('a transaction cannot be used after its function', async () => {
+  using client = new Client();
+  const leaked = await client.transact((transaction) => transaction);
+
+  assert.throws(() => leaked.put(newKey(), ''), /has ended/);
+});
