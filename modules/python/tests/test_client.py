@@ -100,6 +100,24 @@ class BlockingTest(unittest.TestCase):
         self.client.put(key, value)
         self.assertEqual([(e.key, e.value) for e in self.client.scan(key)], [(key, value)])
 
+    def test_function_that_would_never_run_is_refused(self):
+        def lazy(transaction):
+            yield transaction.put(self.key, "")
+
+        with self.assertRaises(TypeError):
+            self.client.transact(lazy)
+
+    def test_worker_outlives_an_exit_of_its_handler(self):
+        def handle(job, _):
+            if job.attempt == 1:
+                raise SystemExit
+            done.set()
+
+        done = threading.Event()
+        self.client.enqueue(self.key, "")
+        with self.assertLogs("varve"), self.client.worker(self.key, handle):
+            self.assertTrue(done.wait(PATIENCE))
+
     def test_lost_lock_is_told(self):
         lost = threading.Event()
         with (
@@ -149,6 +167,26 @@ class AsyncioTest(unittest.IsolatedAsyncioTestCase):
             late.sendall(request)
             self.assertTrue(late.recv(8).startswith(b"HTTP"))
         self.assertEqual((await self.client.get(self.key)).text, "last")
+
+    async def test_watch_goes_on_after_a_canceled_wait(self):
+        async with self.client.watch(self.key) as commits:
+            waiting = asyncio.ensure_future(anext(commits))
+            await self.client.get(self.key)
+            waiting.cancel()
+            await asyncio.wait([waiting])
+            revision = await self.client.put(self.key, "")
+            self.assertEqual((await anext(commits)).revision, revision)
+
+    async def test_transaction_with_a_running_read_does_not_commit(self):
+        async def work(transaction):
+            transaction.put(self.key, "half")
+            tasks.append(asyncio.create_task(transaction.get(self.key)))
+
+        tasks = []
+        with self.assertRaises(RuntimeError):
+            await self.client.transact(work)
+        await asyncio.wait(tasks)
+        self.assertIsNone(await self.client.get(self.key))
 
     async def test_canceled_holder_releases_its_lock(self):
         acquired = asyncio.Event()

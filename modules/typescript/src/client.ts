@@ -85,6 +85,9 @@ export class Client implements Disposable {
   readonly #transport: Transport;
 
   constructor(options: ClientOptions = {}) {
+    if (typeof options !== 'object' || Array.isArray(options) || options instanceof URL) {
+      throw new TypeError("Pass the address as an option: { url: 'http://localhost:8080' }.");
+    }
     const variables = globalThis.process?.env ?? {};
     const url = options.url ?? (variables.VARVE_URL || 'http://localhost:8080');
     const urls = (typeof url === 'string' ? url.split(',') : url).map((each) => each.trim());
@@ -228,7 +231,7 @@ export class Client implements Disposable {
    * Acquires a lock, which is not reentrant. Throws a `DOMException` with the name `TimeoutError`
    * if the lock is not free within `timeoutMs`.
    */
-  lock(name: string, options: LockOptions = {}): Promise<Lock> {
+  async lock(name: string, options: LockOptions = {}): Promise<Lock> {
     return Lock.acquire(this.#transport, name, options);
   }
 

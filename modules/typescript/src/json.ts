@@ -24,8 +24,8 @@ export function parse(text: string): Json {
 /** Writes JSON with exact integers, and refuses the values that JSON would silently lose. */
 export function stringify(json: unknown): string {
   const text = JSON.stringify(json, (_, value) => {
-    if (value instanceof Map || value instanceof Set) {
-      throw new TypeError('JSON cannot hold a Map or a Set. Convert it to an object or an array.');
+    if (value instanceof Map || value instanceof Set || value instanceof Promise) {
+      throw new TypeError(`JSON cannot hold a ${value.constructor.name}. Convert or await it.`);
     }
     if (typeof value === 'number' && !Number.isFinite(value)) {
       throw new TypeError('JSON cannot hold NaN or an infinity.');

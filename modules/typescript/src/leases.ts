@@ -5,9 +5,6 @@ import { duration, type Json } from './json.ts';
 import type { Fence } from './model.ts';
 import { Backoff, isRefusal, post, sleep, type Transport } from './transport.ts';
 
-/** @internal */
-export const DEFAULT_LEASE_MS = 15_000;
-
 const POLL_MS = 10_000;
 const HAND_BACK_MS = 5000;
 
@@ -21,6 +18,12 @@ export interface LockOptions {
   leaseMs?: number;
   /** Ends the wait. It has no effect on a lock that is already held. */
   signal?: AbortSignal;
+}
+
+/** @internal */
+export function checkedLease(ms = 15_000): number {
+  if (ms >= 1000 && ms <= 365 * 86_400_000) return ms;
+  throw new RangeError(`A lease must be between 1000 ms and 365 days, not ${ms} ms.`);
 }
 
 /** @internal Returns the name under which others see this process. */
@@ -55,7 +58,7 @@ export async function awaitGrant(
   transport: Transport,
   path: '/v1/locks/acquire' | '/v1/queues/claim',
   fields: Json,
-  { timeoutMs = Infinity, leaseMs = DEFAULT_LEASE_MS, signal }: LockOptions,
+  { timeoutMs = Infinity, leaseMs, signal }: LockOptions & { leaseMs: number },
 ): Promise<[Json, number]> {
   const identity = { lock: fields.lock, queue: fields.queue, requestId: crypto.randomUUID() };
   const deadline = performance.now() + timeoutMs;
@@ -165,9 +168,10 @@ export class Lock implements AsyncDisposable {
   /** @internal */
   static async acquire(transport: Transport, name: string, options: LockOptions): Promise<Lock> {
     const fields = { lock: name, owner: processName() };
-    const [grant, start] = await awaitGrant(transport, '/v1/locks/acquire', fields, options);
+    const leaseMs = checkedLease(options.leaseMs);
+    const wait = { ...options, leaseMs };
+    const [grant, start] = await awaitGrant(transport, '/v1/locks/acquire', fields, wait);
     const fence = { lock: name, token: BigInt(grant.token) };
-    const leaseMs = options.leaseMs ?? DEFAULT_LEASE_MS;
     return new Lock(
       transport,
       fence,

@@ -158,7 +158,7 @@ export const keyOf: (member: Json) => Key = fromMember;
 export function encode(value: Value): [string | Uint8Array, string] {
   if (typeof value === 'string') return [wellFormed(value), 'text/plain;charset=UTF-8'];
   if (value instanceof Uint8Array) return [value, 'application/octet-stream'];
-  if (value instanceof ArrayBuffer || ArrayBuffer.isView(value) || value instanceof Promise) {
+  if (value instanceof ArrayBuffer || ArrayBuffer.isView(value)) {
     throw new TypeError('A value must be a string, a Uint8Array, or something that JSON can hold.');
   }
   return [stringify(value), 'application/json'];
@@ -257,6 +257,9 @@ export class Bounds {
   readonly #end: Uint8Array;
 
   constructor(range: Range) {
+    if (typeof range !== 'object' || range instanceof Uint8Array) {
+      throw new TypeError("A range is an object, such as { prefix: 'users/' }.");
+    }
     const prefix = toBytes(range.prefix ?? '');
     const start = toBytes(range.start ?? '');
     const end = toBytes(range.end ?? '');

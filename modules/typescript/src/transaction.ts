@@ -40,6 +40,7 @@ export class Transaction {
   #path = '';
   #steps = 0;
   #buffer: Json[] = [];
+  #runningReads = 0;
   #hasWrites = false;
   #isOpen = true;
   #failure: unknown;
@@ -114,7 +115,12 @@ export class Transaction {
     this.#lastRequest = sent.catch((error) => {
       this.#failure = error; // the server may or may not have the writes
     });
-    return (await sent).results.at(-1);
+    this.#runningReads++;
+    try {
+      return (await sent).results.at(-1);
+    } finally {
+      this.#runningReads--;
+    }
   }
 
   async #send(operations: Json[]): Promise<Json> {
@@ -135,9 +141,11 @@ export class Transaction {
   }
 
   async #commit(): Promise<void> {
+    this.#requireOpen();
     this.#isOpen = false;
-    await this.#lastRequest;
-    if (this.#failure) throw this.#failure;
+    if (this.#runningReads > 0) {
+      throw new Error('A read of the transaction is still running. Await it inside the function.');
+    }
     if (!this.#hasWrites) return; // reads of one snapshot are serializable as they are
     const { signal, message } = this.#options;
     const headers = { 'Varve-Step': String(this.#steps + 1) };

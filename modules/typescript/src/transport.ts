@@ -51,12 +51,12 @@ export function post(target: string, json: Json, more: Partial<Request> = {}): R
   return { method: 'POST', target, body: stringify(json), ...more, headers };
 }
 
-export function withHeader(request: Request, name: string, value: string): Request {
-  return { ...request, headers: { ...request.headers, [name]: value } };
-}
-
 export function withMessage(request: Request, message: string | undefined): Request {
-  return message ? withHeader(request, 'Varve-Message', encodeURIComponent(message)) : request;
+  if (!message) return request;
+  return {
+    ...request,
+    headers: { ...request.headers, 'Varve-Message': encodeURIComponent(message) },
+  };
 }
 
 /** Resolves after `ms`, or as soon as `signal` is aborted. */
@@ -95,6 +95,7 @@ export class Backoff {
 interface ClientId {
   text: string;
   replaceAt: number;
+  caller?: string;
   free: [slot: number, sequence: number][];
   slots: number;
 }
@@ -103,26 +104,27 @@ interface ClientId {
 class Call {
   readonly id: string;
   mayHaveRun = false;
-  readonly #client: ClientId;
+  credentials?: Record<string, string>;
+  readonly client: ClientId;
   readonly #slot: [number, number];
   #wasSent = false;
 
   constructor(client: ClientId) {
     const [slot, last] = client.free.pop() ?? [client.slots++, 0];
-    this.#client = client;
+    this.client = client;
     this.#slot = [slot, last + 1];
     this.id = `${client.text}.${slot}.${last + 1}`;
   }
 
   release(): void {
-    this.#client.free.push(this.#slot);
+    this.client.free.push(this.#slot);
   }
 
   /** Notes a failed attempt. Returns true if nothing was or will be written under this id. */
   needsNewId(error: VarveError, tookMs: number): boolean {
     const { code, problem } = error;
     if (code === 'CLIENT_EXPIRED') {
-      this.#client.replaceAt = 0;
+      this.client.replaceAt = 0;
       const isOfOldStore = Number(problem.storeAgeMs ?? Infinity) <= tookMs;
       this.mayHaveRun = this.#wasSent || isOfOldStore || 'outcome' in problem;
       return !this.mayHaveRun;
@@ -170,7 +172,8 @@ export class Transport {
   /** Sends a request once, and returns a successful response. */
   async attempt(request: Request): Promise<Reply> {
     const { token, timeoutMs } = this.settings;
-    const headers = token ? { ...request.headers, ...(await bearer(token)) } : request.headers;
+    const needsToken = token && !request.headers?.Authorization;
+    const headers = needsToken ? { ...request.headers, ...(await bearer(token)) } : request.headers;
     this.#closing.signal.throwIfAborted();
     request.signal?.throwIfAborted();
     const node = this.#node;
@@ -249,7 +252,9 @@ export class Transport {
       call ??= await this.#beginCall(request.signal);
       const started = performance.now();
       try {
-        return (await this.attempt(withHeader(request, 'Varve-Call-Id', call.id))).json;
+        if (this.settings.token) await this.#authenticate(call, this.settings.token);
+        const headers = { ...request.headers, ...call.credentials, 'Varve-Call-Id': call.id };
+        return (await this.attempt({ ...request, headers })).json;
       } catch (error) {
         if (
           !(error instanceof VarveError) ||
@@ -276,6 +281,22 @@ export class Transport {
     }
   }
 
+  /** Each caller has its own records, so the retry of another caller would run again. */
+  async #authenticate(call: Call, token: () => string | Promise<string>): Promise<void> {
+    const headers = await bearer(token);
+    if (call.mayHaveRun && headers.Authorization !== call.credentials?.Authorization) {
+      const { json } = await this.attempt(post('/v1/clients', { ttl: 'PT1M' }, { headers }));
+      if (json.caller !== call.client.caller) {
+        call.client.replaceAt = 0;
+        throw new VarveError({
+          code: 'CALLER_CHANGED',
+          detail: 'The token now names another caller.',
+        });
+      }
+    }
+    call.credentials = headers;
+  }
+
   async #beginCall(signal?: AbortSignal): Promise<Call> {
     if (this.#givenUp.length > 0) await abortable(this.fence(), signal);
     if (performance.now() >= this.#clientId.replaceAt) {
@@ -292,7 +313,8 @@ export class Transport {
     const ttl = duration(Math.min(Math.max(600_000, 3 * (retryForMs + timeoutMs)), 86_400_000));
     const asked = performance.now();
     const { json } = await this.attempt(post('/v1/clients', { ttl }));
-    this.#clientId = { text: json.id, replaceAt: asked + json.ttlMs / 2, free: [], slots: 0 };
+    const replaceAt = asked + json.ttlMs / 2;
+    this.#clientId = { text: json.id, replaceAt, caller: json.caller, free: [], slots: 0 };
   }
 
   /** Ensures that the writes which this client has given up can no longer be applied. */

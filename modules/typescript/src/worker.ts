@@ -6,10 +6,10 @@ import {
   VarveError,
 } from './errors.ts';
 import type { Json } from './json.ts';
-import { awaitGrant, DEFAULT_LEASE_MS, handBack, Lease } from './leases.ts';
+import { awaitGrant, checkedLease, handBack, Lease } from './leases.ts';
 import { Job } from './model.ts';
 import { Transaction } from './transaction.ts';
-import { Backoff, get, type Transport } from './transport.ts';
+import { Backoff, get, post, type Transport } from './transport.ts';
 
 const MAX_ERROR_CHARS = 1000;
 
@@ -32,10 +32,14 @@ export async function work(
   transport: Transport,
   queue: string,
   handler: Handler,
-  { concurrency = 1, leaseMs = DEFAULT_LEASE_MS, maxAttempts = 10, signal }: WorkOptions,
+  { concurrency = 1, maxAttempts = 10, signal, ...more }: WorkOptions,
 ): Promise<void> {
+  const leaseMs = checkedLease(more.leaseMs);
+  if (!(concurrency >= 1 && maxAttempts >= 1)) {
+    throw new RangeError('concurrency and maxAttempts must be at least 1.');
+  }
   // Otherwise a wrong address or token would look like an empty queue.
-  await transport.send(get('/v1/queues', { name: queue }));
+  await transport.send(post('/v1/queues/release', { queue, requestId: crypto.randomUUID() }));
   const timeoutMs = millis((await transport.send(get('/v1/limits'))).json.transactionMaxTimeout);
 
   async function deliver(member: Json, start: number): Promise<void> {

@@ -68,7 +68,13 @@ test('concurrent writes reuse their slots', async () => {
 
 test('values that would silently change are refused', async () => {
   using client = new Client();
-  for (const value of [{ a: Number.NaN }, new Map(), 'half \ud800', new ArrayBuffer(1)]) {
+  for (const value of [
+    { a: Number.NaN },
+    { a: Promise.resolve() },
+    new Map(),
+    'half \ud800',
+    new ArrayBuffer(1),
+  ]) {
     await assert.rejects(client.put(newKey(), value), TypeError);
   }
   await assert.rejects(client.commit([{ add: newKey(), delta: 2 ** 60 }]), RangeError);
@@ -107,4 +113,37 @@ test('a transaction cannot be used after its function', async () => {
   const leaked = await client.transact((transaction) => transaction);
 
   assert.throws(() => leaked.put(newKey(), ''), /has ended/);
+});
+
+test('a transaction with a forgotten await does not commit', async () => {
+  using client = new Client();
+  const key = newKey();
+  const transfer = client.transact((transaction) => {
+    transaction.put(key, 'half');
+    void transaction.get(key);
+  });
+
+  await assert.rejects(transfer, /still running/);
+  assert.equal(await client.get(key), undefined);
+});
+
+test('a write in doubt is not repeated by another caller', async () => {
+  let [token, puts] = ['old', 0];
+  using client = new Client({
+    token: () => token,
+    fetch: async (url, init) => {
+      const response = await fetch(url, init);
+      if (init?.method !== 'PUT') {
+        return Response.json({ ...((await response.json()) as object), caller: token }, response);
+      }
+      [token, puts] = ['new', puts + 1];
+      throw new TypeError();
+    },
+  });
+
+  await assert.rejects(client.put(newKey(), ''), {
+    name: 'UnknownOutcomeError',
+    code: 'CALLER_CHANGED',
+  });
+  assert.equal(puts, 1);
 });

@@ -1,9 +1,12 @@
 """The errors of the client, and what each error says about the effect of a request."""
 
+import inspect
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, TypeVar
 
 import httpx
+
+T = TypeVar("T")
 
 
 class VarveError(Exception):
@@ -74,6 +77,16 @@ _BY_CODE = {
 }
 _BY_STATUS = {401: UnauthenticatedError, 403: ForbiddenError}
 _OF_EARLIER_ATTEMPT = ("IDEMPOTENCY_IN_PROGRESS", "RESPONSE_EXPIRED")
+
+
+def finished(result: T) -> T:
+    """Returns the result of an application's function, unless the function has yet to run."""
+    if inspect.iscoroutine(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
+        raise TypeError(
+            f"The function has returned a {type(result).__name__}, which would never run. Only"
+            " the transactions and jobs of varve.asyncio.Client take an async function."
+        )
+    return result
 
 
 def unavailable(code: str, detail: str, *, may_have_run: bool) -> UnavailableError:

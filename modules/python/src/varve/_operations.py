@@ -1,7 +1,7 @@
 """The operations and conditions of transactions. Durations are in seconds."""
 
 from dataclasses import dataclass, field
-from typing import TypeAlias, assert_never
+from typing import TypeAlias
 
 from ._model import Entry, Json, Key, Value, duration, encode, to_json
 
@@ -98,7 +98,7 @@ def operation_json(operation: Operation) -> Json:
         case Enqueue(queue, value, delay):
             wait = {"delay": duration(delay)} if delay else {}
             return {"enqueue": {"queue": queue} | _value(value) | wait}
-    assert_never(operation)
+    raise TypeError(f"A {type(operation).__name__} is no operation. Pass each Put by itself.")
 
 
 def condition_json(condition: Condition) -> Json:
@@ -109,4 +109,4 @@ def condition_json(condition: Condition) -> Json:
             return {"key": to_json(entry.key), "revision": {"eq": entry.revision}}
         case Fence(lock, token):
             return {"fence": {"lock": lock, "token": token}}
-    assert_never(condition)
+    raise TypeError(f"A {type(condition).__name__} is no condition. For a lock, pass its fence.")

@@ -32,6 +32,12 @@ class Task:
         await asyncio.wait([self._future])
 
 
+def is_canceled() -> bool:
+    """Whether the current task itself is canceled, and not only something that it has awaited."""
+    task = asyncio.current_task()
+    return task is not None and task.cancelling() > 0
+
+
 async def shielded(cleanup: Callable[[], Awaitable[None]]) -> None:
     """Runs `cleanup` to its end, even if the calling task is canceled meanwhile."""
     await Task(cleanup).join()

@@ -25,5 +25,9 @@ class Task:
         self._thread.join()
 
 
+def is_canceled() -> bool:
+    return False
+
+
 def shielded(cleanup: Callable[[], None]) -> None:
     cleanup()

@@ -1,5 +1,6 @@
 """The entry point of the package."""
 
+import inspect
 import os
 import ssl
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
@@ -204,7 +205,9 @@ class Client:
         `on_lost` is called in the background, and the end of the block raises `LeaseLostError`.
         `lease` is the time for which a crashed holder keeps others waiting.
         """
-        return leases.hold(self._transport, name, lease, timeout, on_lost)
+        if inspect.iscoroutinefunction(on_lost):
+            raise TypeError("on_lost must be a plain function, such as the cancel of a task.")
+        return leases.hold(self._transport, name, leases.checked_lease(lease), timeout, on_lost)
 
     async def enqueue(self, queue: str, value: Value, *, delay: float = 0) -> str:
         """Adds a job that is ready after `delay`, and returns the id of the job."""
@@ -225,6 +228,9 @@ class Client:
         `handler` raises an error, the job returns after a growing delay. After `max_attempts`,
         or after a `RejectedError`, the job is a dead letter.
         """
+        if min(concurrency, max_attempts) < 1:
+            raise ValueError("concurrency and max_attempts must be at least 1.")
+        lease = leases.checked_lease(lease)
         return Worker(self._transport, queue, handler, concurrency, lease, max_attempts)
 
     async def _write(self, request: Request, message: str | None) -> Json:

@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Generic, Self, TypeVar
 
-from .._errors import HistoryGoneError, RejectedError
+from .._errors import HistoryGoneError, RejectedError, finished
 from .._model import Bounds, Entry, Json, entry_of
 from .._with_asyncio import Event, Mutex, Task, shielded
 from .leases import log
@@ -39,6 +39,8 @@ class Configuration(Generic[T]):
     @property
     def current(self) -> T:
         """The newest configuration that was accepted. A forked process follows by itself."""
+        if "appliedRevision" not in self._status:
+            raise RuntimeError("The configuration is not loaded. Use it in a with block.")
         if self._process != os.getpid() and not self._is_closed:
             self._name_instance()
             self._start()
@@ -90,7 +92,7 @@ class Configuration(Generic[T]):
         try:
             if not entries and not self._is_optional:
                 raise RejectedError("The prefix has no keys.")
-            self._current = self._parse(entries)
+            self._current = finished(self._parse(entries))
             self._status = {"state": "APPLIED", "revision": revision, "appliedRevision": revision}
         except Exception as error:
             # The message of any other error may quote a value.

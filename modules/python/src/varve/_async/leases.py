@@ -8,7 +8,7 @@ import uuid
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 
-from .._errors import LeaseLostError, UnauthenticatedError, UnavailableError, VarveError
+from .._errors import LeaseLostError, UnauthenticatedError, UnavailableError, VarveError, finished
 from .._model import Json, duration
 from .._operations import Fence
 from .._with_asyncio import Event, Task, shielded, sleep
@@ -48,6 +48,12 @@ async def hand_back(transport: Transport, path: str, body: Json, lease: float) -
     await shielded(send)
 
 
+def checked_lease(seconds: float) -> float:
+    if not 1 <= seconds <= 365 * 86_400:
+        raise ValueError(f"A lease must be between 1 s and 365 days, not {seconds} s.")
+    return seconds
+
+
 class Wait:
     """One wait for a lock or a job. Its requests have one id, so they keep their place in line."""
 
@@ -84,6 +90,10 @@ class Wait:
             if time.monotonic() >= deadline:
                 break
         return None
+
+    async def require_rights(self) -> None:
+        """Raises what a wait would raise for a wrong address, name or token."""
+        await self._transport.send(post(self._path + "release", self._identity))
 
     async def withdraw(self) -> None:
         """Ends the wait on the server, and gives back what the wait has got."""
@@ -138,7 +148,7 @@ class Lease:
                 log.debug("Cannot renew a lease; trying again.", exc_info=True)
                 due = time.monotonic() + min(self._seconds / 30, 0.5)
         if self._on_lost and not self._ended.is_set():
-            self._on_lost()
+            finished(self._on_lost())
 
 
 class Lock:

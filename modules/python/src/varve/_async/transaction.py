@@ -6,7 +6,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable
 from contextvars import ContextVar
 from typing import TypeVar
 
-from .._errors import ConflictError, UnavailableError, VarveError
+from .._errors import ConflictError, UnavailableError, VarveError, finished
 from .._model import Bounds, Entry, Json, Key, Value, duration, entry_of, key_of, to_bytes, to_url
 from .._operations import Add, Delete, Enqueue, Fence, Get, Put, condition_json, operation_json
 from .._with_asyncio import Mutex, shielded, sleep
@@ -118,9 +118,11 @@ class Transaction:
         return dict((await self._transport.attempt(request)).json())
 
     async def _commit(self, message: str | None) -> None:
-        async with self._mutex:
-            self._require_open()
-            self._is_open = False
+        await sleep(0)  # lets a task that was never awaited begin its read
+        self._require_open()
+        self._is_open = False
+        if self._mutex.locked():
+            raise RuntimeError("A read is still running. Wait for it inside the transaction.")
         if not self._has_writes:
             return  # reads of one snapshot are serializable as they are
         if self._path:
@@ -167,7 +169,7 @@ async def transact(
         transaction = Transaction(transport, options, turn)
         outer = _current.set((*_current.get(), transaction))
         try:
-            result = await work(transaction)
+            result = finished(await work(transaction))
             await transaction._commit(message)
             return result
         except Exception:

@@ -87,6 +87,7 @@ class Backoff:
 class _ClientId:
     text: str
     replace_at: float
+    caller: str | None = None
     free: list[tuple[int, int]] = field(default_factory=list)
     slots: "itertools.count[int]" = field(default_factory=itertools.count)
 
@@ -99,17 +100,18 @@ class _Call:
             self._slot, last = client.free.pop()
         except IndexError:
             self._slot, last = next(client.slots), 0
-        self._client, self._sequence = client, last + 1
+        self.client, self._sequence = client, last + 1
+        self.credentials: dict[str, str] | None = None
         self.header = {"Varve-Call-Id": f"{client.text}.{self._slot}.{self._sequence}"}
         self._was_sent = self.may_have_run = False
 
     def release(self) -> None:
-        self._client.free.append((self._slot, self._sequence))
+        self.client.free.append((self._slot, self._sequence))
 
     def needs_new_id(self, error: VarveError, seconds: float) -> bool:
         """Notes a failed attempt. Returns True if nothing was or will be written under this id."""
         if error.code == "CLIENT_EXPIRED":
-            self._client.replace_at = 0
+            self.client.replace_at = 0
             is_of_old_store = error.problem.get("storeAgeMs", float("inf")) <= 1000 * seconds
             self.may_have_run = self._was_sent or is_of_old_store or "outcome" in error.problem
             return not self.may_have_run
@@ -173,7 +175,9 @@ class Transport:
             request.method,
             url + request.target,
             content=request.body,
-            headers=request.headers | self._credentials(),
+            headers=request.headers
+            if "Authorization" in request.headers
+            else request.headers | self._credentials(),
             timeout=request.timeout or self.timeout,
         )
         try:
@@ -226,7 +230,8 @@ class Transport:
                 call = call or await self._begin_call()
                 started = time.monotonic()
                 try:
-                    result: Json = (await self.attempt(request.with_headers(call.header))).json()
+                    headers = call.header | await self._credentials_for(call)
+                    result: Json = (await self.attempt(request.with_headers(headers))).json()
                     return result
                 except VarveError as error:
                     if not call.needs_new_id(error, time.monotonic() - started):
@@ -256,6 +261,17 @@ class Transport:
             call.release()
         return result
 
+    async def _credentials_for(self, call: _Call) -> dict[str, str]:
+        """Each caller has its own records, so the retry of another caller would run again."""
+        credentials = self._credentials()
+        if call.may_have_run and credentials != call.credentials:
+            request = post("/v1/clients", {"ttl": "PT1M"}).with_headers(credentials)
+            if (await self.attempt(request)).json().get("caller") != call.client.caller:
+                call.client.replace_at = 0
+                raise VarveError("CALLER_CHANGED", "The token now names another caller.")
+        call.credentials = credentials
+        return credentials
+
     async def _begin_call(self) -> _Call:
         await self.fence()
         if time.monotonic() >= self._client_id.replace_at:
@@ -264,7 +280,9 @@ class Transport:
                 if now >= self._client_id.replace_at:
                     ttl = duration(min(max(600, 3 * (self.retry_for + self.timeout)), 86_400))
                     issued = (await self.attempt(post("/v1/clients", {"ttl": ttl}))).json()
-                    self._client_id = _ClientId(issued["id"], now + issued["ttlMs"] / 2000)
+                    self._client_id = _ClientId(
+                        issued["id"], now + issued["ttlMs"] / 2000, issued.get("caller")
+                    )
         return _Call(self._client_id)
 
     async def fence(self) -> None:

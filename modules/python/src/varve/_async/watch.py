@@ -43,7 +43,11 @@ class Watch:
         return self
 
     async def __anext__(self) -> Commit:
-        return await anext(self._commits)
+        try:
+            return await anext(self._commits)
+        except BaseException:  # a timeout or an interrupt ends the generator, but not the watch
+            self._commits = self._follow()
+            raise
 
     async def _connect(self) -> httpx.Response:
         query = self._bounds.query() | {"progress": duration(_PROGRESS_SECONDS)}

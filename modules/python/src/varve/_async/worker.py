@@ -11,9 +11,10 @@ from .._errors import (
     UnavailableError,
     UnknownOutcomeError,
     VarveError,
+    finished,
 )
 from .._model import Job, Json, job_of
-from .._with_asyncio import Event, Task
+from .._with_asyncio import Event, Task, is_canceled
 from .leases import Lease, Wait, hand_back, log
 from .transaction import Transaction, transact
 from .transport import Backoff, Transport, get
@@ -44,7 +45,7 @@ class Worker:
 
     async def __aenter__(self) -> Self:
         # Otherwise a wrong address or token would look like an empty queue.
-        await self._transport.send(get("/v1/queues", {"name": self._queue}))
+        await Wait(self._transport, "queue", self._queue, self._lease).require_rights()
         limits = (await self._transport.send(get("/v1/limits", {}))).json()
         self._timeout = _seconds(limits["transactionMaxTimeout"])
         self._process = os.getpid()
@@ -66,8 +67,9 @@ class Worker:
         self._stopping.set()
 
     async def wait(self) -> None:
-        """Waits until `stop` is called."""
-        await self._stopping.wait()
+        """Waits until `stop` is called, or the client is closed."""
+        while not self._transport.is_closed and not await self._stopping.wait_for(1):
+            pass
 
     def _take(self, wait: Wait) -> bool:
         """Returns True once for each wait. That caller runs its job, or withdraws it."""
@@ -88,7 +90,9 @@ class Worker:
                     log.error("Cannot claim a job of %s; trying again. %s", self._queue, error)
                     await self._stopping.wait_for(backoff.next(error) or 0)
                 continue
-            if granted and self._take(wait):
+            if self._stopping.is_set() and self._take(wait):
+                await wait.withdraw()
+            elif granted and self._take(wait):
                 backoff = Backoff()
                 await self._deliver(granted[0]["jobs"][0], granted[1])
 
@@ -98,19 +102,21 @@ class Worker:
         lease = Lease(self._transport, "/v1/queues/renew", identity, self._lease, start)
 
         async def run(transaction: Transaction) -> None:
-            await self._handler(job, transaction)
+            finished(await self._handler(job, transaction))
             transaction._write({"acknowledge": identity})
 
         try:
             await transact(self._transport, run, self._timeout)
-        except Exception as error:
+        except BaseException as error:  # a worker outlives even the sys.exit of its handler
+            if is_canceled():
+                raise
             log.warning("Job %s of %s has failed.", job.id, self._queue, exc_info=True)
             verb, fields = self._verdict(error)
             await hand_back(self._transport, f"/v1/queues/{verb}", identity | fields, self._lease)
         finally:
             lease.end()
 
-    def _verdict(self, error: Exception) -> tuple[str, Json]:
+    def _verdict(self, error: BaseException) -> tuple[str, Json]:
         """Returns the call that ends a failed delivery. A fault of Varve uses up no attempt."""
         if isinstance(error, UnavailableError | UnknownOutcomeError | ConflictError) or (
             isinstance(error, VarveError) and error.code in ("DISK_FULL", "TRANSACTION_NOT_FOUND")

@@ -2,7 +2,9 @@ package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Named.named;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import io.varve.web.VarveServer;
 import java.net.URI;
 import java.time.Duration;
@@ -14,10 +16,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -196,5 +203,39 @@ final class TypedValuesIT {
         .hasMessageContaining("JSON_MISMATCH")
         .hasMessageContaining("cannot keep them");
     assertThat(varve.get("typed/lines").orElseThrow().text()).isEqualTo(ORDER);
+  }
+
+  private record Pair(
+      @JsonAlias("old") int name, @Nullable Line left, @Nullable Line right, List<Line> all) {}
+
+  static Stream<Named<UnaryOperator<Pair>>> moves() {
+    return Stream.of(
+        named("swap", pair -> new Pair(1, pair.right, pair.left, pair.all)),
+        named("move", pair -> new Pair(1, null, pair.left, pair.all)),
+        named(
+            "one of two equals",
+            pair -> new Pair(1, pair.left, pair.right, pair.all.subList(1, 2))));
+  }
+
+  @ParameterizedTest
+  @MethodSource("moves")
+  void update_thatMayMoveUnknownFields_isRefused(UnaryOperator<Pair> move) {
+    String json =
+        "{'name':1,'left':{'count':1,'z':1},'right':{'count':2},'all':[{'count':3,'z':2},{'count':3,'z':3}]}";
+    varve.put("typed/pair", VarveValue.json(json.replace('\'', '"')));
+
+    assertThatThrownBy(() -> varve.update("typed/pair", Pair.class, move))
+        .hasMessageContaining("cannot keep them");
+  }
+
+  @Test
+  void update_replacesAnAlias() {
+    varve.put("typed/alias", VarveValue.json("{\"old\":1,\"z\":2,\"all\":[]}"));
+
+    varve.update("typed/alias", Pair.class, pair -> new Pair(pair.name + 1, null, null, pair.all));
+
+    assertThat(varve.get("typed/alias").orElseThrow().text())
+        .contains("\"name\":2", "\"z\":2")
+        .doesNotContain("old");
   }
 }

@@ -6,6 +6,7 @@ import io.varve.web.auth.Requires;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.idempotency.ClientId;
 import io.varve.web.limits.WebLimits;
+import io.varve.web.request.ApiRequest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
@@ -32,19 +33,19 @@ final class ClientsController {
   /** How long the id is to last, as an ISO 8601 duration. */
   record ClientRequest(@Nullable String ttl) {}
 
-  /** A new id, and how long it lasts. */
-  record ClientResponse(String id, long ttlMs) {}
+  /** A new id, how long it lasts, and the id of the caller whose records it will name. */
+  record ClientResponse(String id, long ttlMs, String caller) {}
 
   @PostMapping(
       path = "/v1/clients",
       consumes = MediaType.APPLICATION_JSON_VALUE,
       produces = MediaType.APPLICATION_JSON_VALUE)
-  ClientResponse issueClientId(@RequestBody ClientRequest body) {
+  ClientResponse issueClientId(ApiRequest request, @RequestBody ClientRequest body) {
     Duration wanted =
         FieldValidation.duration("ttl", Objects.requireNonNullElse(body.ttl(), ""), "PT10M");
     long ttlMs = (wanted.compareTo(maxTtl) < 0 ? wanted : maxTtl).toMillis();
     long nowMs = transactions.idempotentRequests().table().timeMs();
     var id = new ClientId(transactions.storeId(), nowMs + ttlMs, random.nextLong());
-    return new ClientResponse(id.text(), ttlMs);
+    return new ClientResponse(id.text(), ttlMs, request.caller().principal().id());
   }
 }

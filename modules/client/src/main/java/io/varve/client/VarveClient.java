@@ -411,8 +411,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * @return the new value, or an empty result if the key does not exist, in which case nothing is
    *     written
    * @throws VarveException with the code {@link VarveProblem#JSON_MISMATCH} if the value is not
-   *     valid JSON for the given type, or if the function changes an element of a list that has
-   *     unknown fields
+   *     valid JSON for the given type, or if the function moves an object that has unknown fields,
+   *     or changes such an object in a list
    */
   public <T> Optional<T> update(String key, Class<T> type, UnaryOperator<T> function) {
     return transact(transaction -> transaction.update(key, type, function));

@@ -52,6 +52,9 @@ public record VarveProblem(
    */
   public static final String NO_HEADERS = "NO_HEADERS";
 
+  /** The token has changed to another caller while the outcome of a write was unknown. */
+  public static final String CALLER_CHANGED = "CALLER_CHANGED";
+
   /**
    * The TLS handshake failed, because a certificate was not accepted or because the client and the
    * server have no TLS version in common.

@@ -152,7 +152,8 @@ public final class VarveTransaction implements TransactionView, AutoCloseable {
 
   @Override
   public Map<VarveKey, VarveEntry> getAllByKey(Collection<VarveKey> keys) {
-    return HttpEntryReader.byKey(run(HttpEntryReader.gets(keys)));
+    requireOpen();
+    return keys.isEmpty() ? Map.of() : HttpEntryReader.byKey(run(HttpEntryReader.gets(keys)));
   }
 
   @Override

@@ -125,7 +125,11 @@ public final class ScriptedServer implements AutoCloseable {
           exchange,
           200,
           "application/json",
-          "{\"id\":\"c" + clientIds.incrementAndGet() + "\",\"ttlMs\":600000}");
+          "{\"id\":\"c"
+              + clientIds.incrementAndGet()
+              + "\",\"ttlMs\":600000,\"caller\":\""
+              + callerOf(exchange)
+              + "\"}");
       return;
     }
     Step step = script.poll();
@@ -293,5 +297,12 @@ public final class ScriptedServer implements AutoCloseable {
   public void close() {
     server.stop(0);
     threads.shutdownNow();
+  }
+
+  /** The token {@code other} belongs to a second caller. */
+  private static String callerOf(HttpExchange exchange) {
+    return "Bearer other".equals(exchange.getRequestHeaders().getFirst("Authorization"))
+        ? "b"
+        : "a";
   }
 }

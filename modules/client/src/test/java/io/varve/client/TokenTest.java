@@ -240,4 +240,15 @@ final class TokenTest {
     failure.printStackTrace(new PrintWriter(text));
     return text.toString();
   }
+
+  @Test
+  void writeInDoubt_isNotRepeatedByAnotherCaller() {
+    server.lose();
+    try (VarveClient client = client(() -> asked.incrementAndGet() == 1 ? "first" : "other")) {
+      assertThatThrownBy(() -> client.put("k", "v"))
+          .isInstanceOf(UnknownOutcomeException.class)
+          .hasMessageContaining(VarveProblem.CALLER_CHANGED);
+    }
+    assertThat(server.asked()).containsExactly("PUT /v1/kv/k");
+  }
 }

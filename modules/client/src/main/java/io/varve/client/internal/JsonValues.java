@@ -6,14 +6,18 @@ import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
 import io.varve.client.VarveProblem;
 import io.varve.client.VarveValue;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.cfg.JsonNodeFeature;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /** Converts between objects and JSON values. */
 public final class JsonValues {
@@ -71,9 +75,20 @@ public final class JsonValues {
       TransactionView transaction, VarveEntry entry, Class<T> type, UnaryOperator<T> function) {
     JsonMapper mapper = transaction.jsonMapper();
     T current = read(mapper, entry, type);
-    VarveValue before = write(mapper, current); // the function may change the object
+    JsonNode before = tree(mapper, write(mapper, current)); // the function may change the object
     T next = function.apply(current);
-    VarveValue json = withUnknownFields(mapper, entry, before, transaction.toJson(next), type);
+    VarveValue json = transaction.toJson(next);
+    JsonNode stored = withoutAliases(mapper, entry, before, type);
+    if (!UnknownFields.find(stored, before).isEmpty()) {
+      JsonNode merged =
+          UnknownFields.merge(stored, before, tree(mapper, json))
+              .filter(unused -> next.getClass() == current.getClass())
+              .orElseThrow(() -> wouldLoseFields(entry, type));
+      if (!rewritten(mapper, merged, type).equals(rewritten(mapper, tree(mapper, json), type))) {
+        throw wouldLoseFields(entry, type); // a kept field overrides a new value
+      }
+      json = toValue(merged);
+    }
     String contentType = entry.value().contentType();
     transaction.put(
         entry.key(),
@@ -82,24 +97,36 @@ public final class JsonValues {
     return next;
   }
 
-  private static VarveValue withUnknownFields(
-      JsonMapper mapper, VarveEntry entry, VarveValue before, VarveValue after, Class<?> type) {
-    String what = "The value of key " + entry.key();
-    JsonNode written = tree(mapper, after);
-    JsonNode merged =
-        UnknownFields.merge(tree(mapper, entry.value()), tree(mapper, before), written)
-            .orElseThrow(() -> wouldLoseFields(what, type));
-    if (merged.equals(written)) {
-      return after;
+  /** Returns the stored JSON without the fields that the type reads, but writes by other names. */
+  private static JsonNode withoutAliases(
+      JsonMapper mapper, VarveEntry entry, JsonNode known, Class<?> type) {
+    JsonNode stored = tree(mapper, entry.value());
+    List<JsonPointer> fields = UnknownFields.find(stored, known);
+    Predicate<List<JsonPointer>> areRead =
+        some -> !rewritten(mapper, UnknownFields.without(stored, some), type).equals(known);
+    // The last test is for a type with random or timed defaults, which never writes the same twice.
+    if (fields.isEmpty() || !areRead.test(fields) || areRead.test(List.of())) {
+      return stored;
     }
-    VarveValue result =
-        VarveValue.of(ResponseJson.MAPPER.writeValueAsBytes(merged), after.contentType());
-    // A kept field may be an alias, which would override the new value.
-    if (!tree(mapper, write(mapper, read(mapper, result, type, what)))
-        .equals(tree(mapper, write(mapper, read(mapper, after, type, what))))) {
-      throw wouldLoseFields(what, type);
+    List<JsonPointer> aliases =
+        fields.stream().filter(each -> areRead.test(List.of(each))).toList();
+    if (aliases.stream().anyMatch(alias -> stored.at(alias).isContainer())) {
+      throw wouldLoseFields(entry, type); // it may have unknown fields of its own
     }
-    return result;
+    return UnknownFields.without(stored, aliases);
+  }
+
+  /** Returns what a type writes after it has read {@code json}, or a missing node if it cannot. */
+  private static JsonNode rewritten(JsonMapper mapper, JsonNode json, Class<?> type) {
+    try {
+      return tree(mapper, write(mapper, read(mapper, toValue(json), type, "The value")));
+    } catch (VarveException e) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  private static VarveValue toValue(JsonNode json) {
+    return VarveValue.of(ResponseJson.MAPPER.writeValueAsBytes(json), "application/json");
   }
 
   private static JsonNode tree(JsonMapper mapper, VarveValue value) {
@@ -110,9 +137,10 @@ public final class JsonValues {
         .readTree(value.bytes());
   }
 
-  private static VarveException wouldLoseFields(String what, Class<?> type) {
+  private static VarveException wouldLoseFields(VarveEntry entry, Class<?> type) {
     String detail =
-        what
+        "The value of key "
+            + entry.key()
             + " has fields that "
             + type.getName()
             + " does not know, and this update cannot keep them. Add the fields to the class, or"

@@ -1,9 +1,13 @@
 package io.varve.client.internal;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
+import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -12,73 +16,146 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Carries the fields that a Java type does not know through an update. This is a three-way merge of
  * the {@code stored} JSON, what the type writes {@code before} the update, and what the type writes
- * {@code after} the update.
+ * {@code after} the update. An instance serves one merge.
  */
 final class UnknownFields {
+  /*
+   * JSON has no identities, so an object keeps its unknown fields only if it clearly is the same
+   * object: a member with the same name, or an unchanged element of an array. An object that has
+   * gone takes its fields along. But if the object may only have moved, the merge fails.
+   */
+
+  /**
+   * The objects with unknown fields that the update has changed or removed, as they were before.
+   */
+  private final Set<JsonNode> touched = new HashSet<>();
+
+  private boolean removesUnknown;
+  private boolean addsObject;
+  private boolean isAmbiguous;
+
   private UnknownFields() {}
 
-  /** Returns an empty result if it is unclear to which element of an array a field belongs. */
+  /** Returns an empty result if it is unclear to which object an unknown field belongs. */
   static Optional<JsonNode> merge(JsonNode stored, JsonNode before, JsonNode after) {
-    if (before.equals(after)) {
-      return Optional.of(stored);
-    } else if (stored.isObject() && before.isObject() && after.isObject()) {
-      return mergeObjects(stored, before, after);
-    } else if (after.isArray() && stored.isArray() && hasUnknown(stored, before)) {
-      return mergeArrays(stored, before, after);
-    }
-    return Optional.of(after);
+    var merge = new UnknownFields();
+    JsonNode merged = merge.node(stored, before, after);
+    boolean mayHaveMoved = (merge.removesUnknown && merge.addsObject) || merge.hasTouched(after);
+    return merge.isAmbiguous || mayHaveMoved ? Optional.empty() : Optional.of(merged);
   }
 
-  private static Optional<JsonNode> mergeObjects(JsonNode stored, JsonNode before, JsonNode after) {
+  private JsonNode node(JsonNode stored, JsonNode before, JsonNode after) {
+    if (before.equals(after)) {
+      return stored;
+    } else if (stored.isObject() && before.isObject() && after.isObject()) {
+      return object(stored, before, after);
+    } else if (stored.isArray() && before.isArray() && after.isArray()) {
+      return array(stored, before, after);
+    }
+    remove(stored, before);
+    return add(after);
+  }
+
+  private JsonNode object(JsonNode stored, JsonNode before, JsonNode after) {
+    Collection<String> old = before.propertyNames();
+    Collection<String> next = after.propertyNames();
+    if (!old.containsAll(stored.propertyNames())) {
+      touched.add(before);
+      isAmbiguous |= !old.containsAll(next) && !next.containsAll(old); // another subtype
+    }
     ObjectNode merged = JsonNodeFactory.instance.objectNode();
     for (String name : stored.propertyNames()) {
-      if (before.has(name) && after.has(name)) {
-        Optional<JsonNode> member = merge(stored.get(name), before.get(name), after.get(name));
-        if (member.isEmpty()) {
-          return member;
-        }
-        merged.set(name, member.get());
-      } else if (!before.has(name)) {
-        merged.set(name, after.has(name) ? after.get(name) : stored.get(name));
+      if (after.has(name)) {
+        merged.set(name, node(stored.get(name), before.path(name), after.get(name)));
+      } else if (before.has(name)) {
+        remove(stored.get(name), before.get(name));
+      } else {
+        merged.set(name, stored.get(name));
       }
     }
-    after.forEachEntry(merged::putIfAbsent);
-    return Optional.of(merged);
+    for (String name : next) {
+      if (!merged.has(name)) {
+        JsonNode member = after.get(name);
+        merged.set(name, member.equals(before.get(name)) ? member : add(member));
+      }
+    }
+    return merged;
   }
 
-  /** Elements have no identity, so only an unchanged element can be found again. */
-  private static Optional<JsonNode> mergeArrays(JsonNode stored, JsonNode before, JsonNode after) {
-    if (!agrees(stored, before)) {
-      return Optional.empty(); // a set may have reordered the elements
+  private JsonNode array(JsonNode stored, JsonNode before, JsonNode after) {
+    if (find(stored, before).isEmpty()) {
+      after.valueStream().filter(each -> !has(before, each)).forEach(this::add);
+      return after;
+    } else if (!agrees(stored, before)) {
+      isAmbiguous = true; // a set may have reordered the elements
+      return after;
     }
     List<Integer> unmatched = new ArrayList<>(IntStream.range(0, before.size()).boxed().toList());
     ArrayNode merged = JsonNodeFactory.instance.arrayNode();
-    boolean hasNewElement = false;
     for (JsonNode element : after) {
       Optional<Integer> same =
           unmatched.stream().filter(index -> before.get(index).equals(element)).findFirst();
       same.ifPresent(unmatched::remove);
-      merged.add(same.map(stored::get).orElse(element));
-      hasNewElement |= same.isEmpty();
+      merged.add(same.map(stored::get).orElseGet(() -> add(element)));
     }
-    boolean mayLoseFields =
-        hasNewElement && unmatched.stream().anyMatch(i -> hasUnknown(stored.get(i), before.get(i)));
-    return mayLoseFields ? Optional.empty() : Optional.of(merged);
+    unmatched.forEach(index -> remove(stored.get(index), before.get(index)));
+    return merged;
   }
 
-  private static boolean hasUnknown(JsonNode stored, JsonNode known) {
-    if (stored.isArray()) {
-      return IntStream.range(0, stored.size())
-          .anyMatch(i -> hasUnknown(stored.get(i), known.path(i < known.size() ? i : 0)));
+  private static boolean has(JsonNode array, JsonNode element) {
+    return !element.isContainer() || array.valueStream().anyMatch(element::equals);
+  }
+
+  private JsonNode add(JsonNode value) {
+    addsObject |= value.isObject() || value.valueStream().anyMatch(JsonNode::isContainer);
+    return value;
+  }
+
+  private void remove(JsonNode stored, JsonNode before) {
+    for (JsonPointer field : find(stored, before)) {
+      removesUnknown = true;
+      touched.add(before.at(field.head()));
     }
-    return known.isObject()
-        && stored
-            .propertyStream()
-            .anyMatch(
-                member ->
-                    known.has(member.getKey())
-                        ? hasUnknown(member.getValue(), known.get(member.getKey()))
-                        : !member.getValue().isNull());
+  }
+
+  private boolean hasTouched(JsonNode tree) {
+    return tree.isContainer()
+        && (touched.contains(tree) || tree.valueStream().anyMatch(this::hasTouched));
+  }
+
+  /** Returns the fields of {@code stored} that have a value, and that {@code known} lacks. */
+  static List<JsonPointer> find(JsonNode stored, JsonNode known) {
+    List<JsonPointer> found = new ArrayList<>();
+    find(stored, known, JsonPointer.empty(), found);
+    return found;
+  }
+
+  private static void find(
+      JsonNode stored, JsonNode known, JsonPointer at, List<JsonPointer> found) {
+    if (stored.isArray() && known.isArray()) {
+      for (int i = 0; i < stored.size(); i++) {
+        if (stored.get(i).isContainer()) {
+          find(stored.get(i), known.path(i < known.size() ? i : 0), at.appendIndex(i), found);
+        }
+      }
+    } else if (stored.isObject() && known.isObject()) {
+      stored.forEachEntry(
+          (name, value) -> {
+            if (!known.has(name) && !value.isNull()) {
+              found.add(at.appendProperty(name));
+            } else if (value.isContainer()) {
+              find(value, known.get(name), at.appendProperty(name), found);
+            }
+          });
+    }
+  }
+
+  /** Returns a copy of a tree without these fields. */
+  static JsonNode without(JsonNode tree, List<JsonPointer> fields) {
+    JsonNode copy = tree.deepCopy();
+    fields.forEach(
+        field -> copy.at(field.head()).asObject().remove(field.last().getMatchingProperty()));
+    return copy;
   }
 
   /** Returns whether two trees have the same values wherever both have a value. */

@@ -163,6 +163,10 @@ public final class HttpTransport {
     if (write == null) {
       return exchange(attempt, deadlineNanos);
     }
+    ClientIds.Slot inDoubt = write.slotInDoubtFor(attempt);
+    if (inDoubt != null) {
+      clientIds.requireSameCaller(inDoubt, call -> sendBeside(attempt, call, deadlineNanos));
+    }
     Headers id = write.headers(attempt, () -> takeSlot(attempt, deadlineNanos));
     Response response = exchange(attempt.with(id), deadlineNanos);
     if (write.isFenced(response)) {
@@ -195,21 +199,21 @@ public final class HttpTransport {
   /** Takes a slot for a write. If this method fails, the write has certainly not been sent. */
   private ClientIds.Slot takeSlot(Attempt write, long deadlineNanos) {
     try {
-      return clientIds.take(
-          call -> {
-            Response response =
-                sender.send(
-                    new Attempt(call, write.node(), write.credentials(), call.headers()),
-                    deadlineNanos);
-            if (!response.isSuccess()) {
-              throw response.toException();
-            }
-            return response;
-          },
-          deadlineNanos);
+      return clientIds.take(call -> sendBeside(write, call, deadlineNanos), deadlineNanos);
     } catch (VarveException e) {
       throw TransportFailures.noClientId(write.call().name(), e);
     }
+  }
+
+  /** Sends a call once, to the node and with the credentials of {@code write}. */
+  private Response sendBeside(Attempt write, Call call, long deadlineNanos) {
+    Response response =
+        sender.send(
+            new Attempt(call, write.node(), write.credentials(), call.headers()), deadlineNanos);
+    if (!response.isSuccess()) {
+      throw response.toException();
+    }
+    return response;
   }
 
   /** Sends a request, and returns its response as a stream that the caller closes. */

@@ -95,6 +95,11 @@ final class WriteAttempts {
     return mayBeDone;
   }
 
+  /** Returns the slot if the write may have been applied under other credentials, or else null. */
+  ClientIds.@Nullable Slot slotInDoubtFor(Attempt attempt) {
+    return mayBeDone && !attempt.credentials().equals(credentials) ? slot : null;
+  }
+
   /** Returns whether the write has a call id from an earlier attempt. */
   boolean hasCallId() {
     return slot != null;

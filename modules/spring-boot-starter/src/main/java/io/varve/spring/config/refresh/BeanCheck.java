@@ -247,7 +247,8 @@ record BeanCheck(ConfigurableListableBeanFactory beans, PropertiesBinder binder)
   private String explain(String root, ObjectError error) {
     String property =
         error instanceof FieldError field
-            ? root + "." + DataObjectPropertyName.toDashedForm(field.getField())
+            ? (root.isEmpty() ? "" : root + ".")
+                + DataObjectPropertyName.toDashedForm(field.getField())
             : root;
     return property + " " + binder.describe(error) + ".";
   }
