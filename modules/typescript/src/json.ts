@@ -9,6 +9,9 @@ declare global {
   }
 }
 
+/** The objects that `JSON.stringify` would write as empty. */
+const OPAQUE = [Map, Set, Promise, ArrayBuffer, Blob, Error, RegExp];
+
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
@@ -24,8 +27,8 @@ export function parse(text: string): Json {
 /** Writes JSON with exact integers, and refuses the values that JSON would silently lose. */
 export function stringify(json: unknown): string {
   const text = JSON.stringify(json, (_, value) => {
-    if (value instanceof Map || value instanceof Set || value instanceof Promise) {
-      throw new TypeError(`JSON cannot hold a ${value.constructor.name}. Convert or await it.`);
+    if (OPAQUE.some((type) => value instanceof type)) {
+      throw new TypeError(`JSON cannot hold this ${value.constructor.name}. Convert or await it.`);
     }
     if (typeof value === 'number' && !Number.isFinite(value)) {
       throw new TypeError('JSON cannot hold NaN or an infinity.');

@@ -158,7 +158,7 @@ export const keyOf: (member: Json) => Key = fromMember;
 export function encode(value: Value): [string | Uint8Array, string] {
   if (typeof value === 'string') return [wellFormed(value), 'text/plain;charset=UTF-8'];
   if (value instanceof Uint8Array) return [value, 'application/octet-stream'];
-  if (value instanceof ArrayBuffer || ArrayBuffer.isView(value)) {
+  if (ArrayBuffer.isView(value)) {
     throw new TypeError('A value must be a string, a Uint8Array, or something that JSON can hold.');
   }
   return [stringify(value), 'application/json'];

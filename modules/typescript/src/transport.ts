@@ -104,7 +104,6 @@ interface ClientId {
 class Call {
   readonly id: string;
   mayHaveRun = false;
-  credentials?: Record<string, string>;
   readonly client: ClientId;
   readonly #slot: [number, number];
   #wasSent = false;
@@ -252,8 +251,9 @@ export class Transport {
       call ??= await this.#beginCall(request.signal);
       const started = performance.now();
       try {
-        if (this.settings.token) await this.#authenticate(call, this.settings.token);
-        const headers = { ...request.headers, ...call.credentials, 'Varve-Call-Id': call.id };
+        const { token } = this.settings;
+        const credentials = token && (await this.#credentialsFor(call, token));
+        const headers = { ...request.headers, ...credentials, 'Varve-Call-Id': call.id };
         return (await this.attempt({ ...request, headers })).json;
       } catch (error) {
         if (
@@ -282,9 +282,9 @@ export class Transport {
   }
 
   /** Each caller has its own records, so the retry of another caller would run again. */
-  async #authenticate(call: Call, token: () => string | Promise<string>): Promise<void> {
+  async #credentialsFor(call: Call, token: () => string | Promise<string>) {
     const headers = await bearer(token);
-    if (call.mayHaveRun && headers.Authorization !== call.credentials?.Authorization) {
+    if (call.mayHaveRun) {
       const { json } = await this.attempt(post('/v1/clients', { ttl: 'PT1M' }, { headers }));
       if (json.caller !== call.client.caller) {
         call.client.replaceAt = 0;
@@ -294,7 +294,7 @@ export class Transport {
         });
       }
     }
-    call.credentials = headers;
+    return headers;
   }
 
   async #beginCall(signal?: AbortSignal): Promise<Call> {

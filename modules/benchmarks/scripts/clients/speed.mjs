@@ -30,11 +30,10 @@ async function records() {
 }
 
 const client = new Client();
-const before = await records();
 await rate((key) => client.put(key, value), 32, Number(process.argv[2]));
 for (const tasks of [1, 32]) {
   const bare = (init) => async (key) => (await fetch(`${url}/v1/kv/${key}`, init)).text();
   await compare('put', tasks, (key) => client.put(key, value), bare({ method: 'PUT', body: value }));
   await compare('get', tasks, async (key) => (await client.get(key)).text(), bare());
 }
-console.log(`${(await records()) - before} records`);
+console.log(`${await records()} records on the server`);

@@ -45,7 +45,6 @@ def records():
 
 
 with asyncio.Runner() as loop:
-    before = records()
     for name, measure, client, bare in (
         ("blocking", rate, varve.Client(), httpx.Client()),
         ("asyncio", lambda *a: loop.run(rate_of_tasks(*a)), varve.asyncio.Client(), httpx.AsyncClient()),
@@ -53,4 +52,4 @@ with asyncio.Runner() as loop:
         measure(lambda key: client.put(key, VALUE), int(sys.argv[1]) // 2)
         compare(f"{name} put", measure, lambda k: client.put(k, VALUE), lambda k: bare.put(f"{URL}/v1/kv/{k}", content=VALUE))
         compare(f"{name} get", measure, client.get, lambda k: bare.get(f"{URL}/v1/kv/{k}"))
-    print(f"{records() - before} records")
+    print(f"{records()} records on the server")

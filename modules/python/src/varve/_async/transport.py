@@ -101,7 +101,6 @@ class _Call:
         except IndexError:
             self._slot, last = next(client.slots), 0
         self.client, self._sequence = client, last + 1
-        self.credentials: dict[str, str] | None = None
         self.header = {"Varve-Call-Id": f"{client.text}.{self._slot}.{self._sequence}"}
         self._was_sent = self.may_have_run = False
 
@@ -264,12 +263,11 @@ class Transport:
     async def _credentials_for(self, call: _Call) -> dict[str, str]:
         """Each caller has its own records, so the retry of another caller would run again."""
         credentials = self._credentials()
-        if call.may_have_run and credentials != call.credentials:
+        if call.may_have_run and credentials:
             request = post("/v1/clients", {"ttl": "PT1M"}).with_headers(credentials)
             if (await self.attempt(request)).json().get("caller") != call.client.caller:
                 call.client.replace_at = 0
                 raise VarveError("CALLER_CHANGED", "The token now names another caller.")
-        call.credentials = credentials
         return credentials
 
     async def _begin_call(self) -> _Call:

@@ -168,7 +168,7 @@ final class TypedValuesIT {
     return attempts.get();
   }
 
-  private record Line(int count) {}
+  record Line(int count) {}
 
   private record Order(int visits, Line first, List<Line> lines) {}
 
@@ -205,7 +205,7 @@ final class TypedValuesIT {
     assertThat(varve.get("typed/lines").orElseThrow().text()).isEqualTo(ORDER);
   }
 
-  private record Pair(
+  record Pair(
       @JsonAlias("old") int name, @Nullable Line left, @Nullable Line right, List<Line> all) {}
 
   static Stream<Named<UnaryOperator<Pair>>> moves() {

@@ -251,18 +251,19 @@ final class ReleaseLabIT {
   })
   void library_hasSourcesAndJavadoc(String library, String type) throws IOException {
     assertThat(entries(artifact(library, "-sources.jar"))).contains(type + ".java");
-    assertThat(entries(artifact(library, "-javadoc.jar"))).contains(type + ".html");
+    assertThat(entries(artifact(library, "-javadoc.jar")))
+        .anyMatch(name -> name.endsWith(type + ".html"));
   }
 
   @Test
   void javadocOfCore_showsOnlyThePublicApi() throws IOException {
     assertThat(entries(artifact("varve-core", "-javadoc.jar")))
-        .filteredOn(name -> name.matches("io/varve/.*/[A-Z][^/]*\\.html"))
+        .filteredOn(name -> name.matches("io.varve.core/io/varve/.*/[A-Z][^/]*\\.html"))
         .filteredOn(name -> !name.contains("io/varve/embedded/") && !name.contains("/class-use/"))
         .containsExactlyInAnyOrder(
-            "io/varve/model/api/Durability.html",
-            "io/varve/model/api/ErrorCode.html",
-            "io/varve/model/api/StoreException.html");
+            "io.varve.core/io/varve/model/api/Durability.html",
+            "io.varve.core/io/varve/model/api/ErrorCode.html",
+            "io.varve.core/io/varve/model/api/StoreException.html");
   }
 
   private String imageFile() throws Exception {

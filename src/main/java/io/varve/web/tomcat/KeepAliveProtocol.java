@@ -63,7 +63,7 @@ public final class KeepAliveProtocol extends Http11NioProtocol {
         return state;
       }
 
-      /** Tomcat refuses a name with an underscore, as Docker Swarm and Compose make them. */
+      // Tomcat refuses a name with an underscore, as Docker Swarm and Compose make them.
       @Override
       protected void parseHost(@Nullable MessageBytes host) {
         if (host == null || host.isNull() || host.getByteChunk().indexOf('_', 0) < 0) {

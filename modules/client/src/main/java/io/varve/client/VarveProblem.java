@@ -52,7 +52,7 @@ public record VarveProblem(
    */
   public static final String NO_HEADERS = "NO_HEADERS";
 
-  /** The token has changed to another caller while the outcome of a write was unknown. */
+  /** The token began to name another caller while the outcome of a write was unknown. */
   public static final String CALLER_CHANGED = "CALLER_CHANGED";
 
   /**

@@ -299,6 +299,7 @@ public final class VarveTransaction implements TransactionView, AutoCloseable {
    * @hidden
    */
   @Internal
+  @SuppressWarnings("InvalidBlockTag")
   public void afterCommit(Runnable action) {
     afterCommit.add(action);
   }
@@ -310,6 +311,7 @@ public final class VarveTransaction implements TransactionView, AutoCloseable {
    * @hidden
    */
   @Internal
+  @SuppressWarnings("InvalidBlockTag")
   public static VarveException leaseLost(TransactionView transaction, String code, String detail) {
     var lost =
         new VarveException(VarveProblem.of(0, code, detail, false), FailureKind.REFUSED, null);

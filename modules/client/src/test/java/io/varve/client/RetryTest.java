@@ -294,7 +294,8 @@ final class RetryTest {
       assertThatThrownBy(() -> client.put("k", "v")).isInstanceOf(UnknownOutcomeException.class);
     }
 
-    assertThat(server.callIds()).containsExactly("c1.0.1", "c1.0.1", "c2.0.1", "c2.0.1", "c3.0.1");
+    // The client asks for c2 only to check its caller before the first retry.
+    assertThat(server.callIds()).containsExactly("c1.0.1", "c1.0.1", "c3.0.1", "c3.0.1", "c4.0.1");
   }
 
   @Test

@@ -126,7 +126,7 @@ final class Java17ProjectIT {
   @ParameterizedTest
   @CsvSource({
     "-sources, io/varve/client/VarveClient.java",
-    "-javadoc, io/varve/client/VarveClient.html"
+    "-javadoc, io.varve.client/io/varve/client/VarveClient.html"
   })
   void client_hasSourcesAndJavadoc(String suffix, String file) throws IOException {
     try (var jar = new JarFile(jar("client", suffix).toFile())) {

@@ -63,7 +63,7 @@ public final class VarveAdmin {
    * @hidden
    */
   @Internal
-  @SuppressWarnings("exports")
+  @SuppressWarnings({"exports", "InvalidBlockTag"})
   public VarveAdmin(HttpTransport transport) {
     this(transport, "");
   }

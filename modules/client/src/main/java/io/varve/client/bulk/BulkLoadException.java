@@ -28,6 +28,7 @@ public final class BulkLoadException extends VarveException {
    * @hidden
    */
   @Internal
+  @SuppressWarnings("InvalidBlockTag")
   public BulkLoadException(
       VarveProblem problem,
       BulkResult committed,

@@ -27,7 +27,7 @@ public final class VarveTags {
    * @hidden
    */
   @Internal
-  @SuppressWarnings("exports")
+  @SuppressWarnings({"exports", "InvalidBlockTag"})
   public VarveTags(HttpTransport transport, VarveScan range) {
     this.transport = transport;
     this.range = range;

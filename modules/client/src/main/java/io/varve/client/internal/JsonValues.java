@@ -78,14 +78,15 @@ public final class JsonValues {
     JsonNode before = tree(mapper, write(mapper, current)); // the function may change the object
     T next = function.apply(current);
     VarveValue json = transaction.toJson(next);
+    JsonNode after = tree(mapper, json);
     JsonNode stored = withoutAliases(mapper, entry, before, type);
-    if (!UnknownFields.find(stored, before).isEmpty()) {
-      JsonNode merged =
-          UnknownFields.merge(stored, before, tree(mapper, json))
-              .filter(unused -> next.getClass() == current.getClass())
-              .orElseThrow(() -> wouldLoseFields(entry, type));
-      if (!rewritten(mapper, merged, type).equals(rewritten(mapper, tree(mapper, json), type))) {
-        throw wouldLoseFields(entry, type); // a kept field overrides a new value
+    JsonNode merged =
+        UnknownFields.merge(stored, before, after).orElseThrow(() -> wouldLoseFields(entry, type));
+    if (!merged.equals(after)) {
+      if (!rewritten(mapper, merged, type).equals(rewritten(mapper, after, type))
+          || (next.getClass() != current.getClass()
+              && !UnknownFields.find(merged, after).isEmpty())) {
+        throw wouldLoseFields(entry, type); // a kept field would change the meaning of the value
       }
       json = toValue(merged);
     }

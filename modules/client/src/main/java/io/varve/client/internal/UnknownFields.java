@@ -2,6 +2,7 @@ package io.varve.client.internal;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,9 @@ final class UnknownFields {
    */
   private final Set<JsonNode> touched = new HashSet<>();
 
+  /** The objects that the update has changed or added, as they are now. */
+  private final Set<JsonNode> placed = new HashSet<>();
+
   private boolean removesUnknown;
   private boolean addsObject;
   private boolean isAmbiguous;
@@ -40,7 +44,9 @@ final class UnknownFields {
   static Optional<JsonNode> merge(JsonNode stored, JsonNode before, JsonNode after) {
     var merge = new UnknownFields();
     JsonNode merged = merge.node(stored, before, after);
-    boolean mayHaveMoved = (merge.removesUnknown && merge.addsObject) || merge.hasTouched(after);
+    boolean mayHaveMoved =
+        (merge.removesUnknown && merge.addsObject)
+            || !Collections.disjoint(merge.touched, merge.placed);
     return merge.isAmbiguous || mayHaveMoved ? Optional.empty() : Optional.of(merged);
   }
 
@@ -57,9 +63,12 @@ final class UnknownFields {
   }
 
   private JsonNode object(JsonNode stored, JsonNode before, JsonNode after) {
+    placed.add(after);
     Collection<String> old = before.propertyNames();
     Collection<String> next = after.propertyNames();
-    if (!old.containsAll(stored.propertyNames())) {
+    if (stored
+        .propertyStream()
+        .anyMatch(each -> isUnknown(each.getKey(), each.getValue(), before))) {
       touched.add(before);
       isAmbiguous |= !old.containsAll(next) && !next.containsAll(old); // another subtype
     }
@@ -98,7 +107,16 @@ final class UnknownFields {
       same.ifPresent(unmatched::remove);
       merged.add(same.map(stored::get).orElseGet(() -> add(element)));
     }
-    unmatched.forEach(index -> remove(stored.get(index), before.get(index)));
+    for (int gone : unmatched) {
+      remove(stored.get(gone), before.get(gone));
+      // Either of two elements that the type cannot tell apart may have gone.
+      isAmbiguous |=
+          IntStream.range(0, after.size())
+              .anyMatch(
+                  i ->
+                      after.get(i).equals(before.get(gone))
+                          && !merged.get(i).equals(stored.get(gone)));
+    }
     return merged;
   }
 
@@ -107,7 +125,11 @@ final class UnknownFields {
   }
 
   private JsonNode add(JsonNode value) {
-    addsObject |= value.isObject() || value.valueStream().anyMatch(JsonNode::isContainer);
+    if (value.isObject()) {
+      addsObject = true;
+      placed.add(value);
+    }
+    value.forEach(this::add);
     return value;
   }
 
@@ -116,11 +138,6 @@ final class UnknownFields {
       removesUnknown = true;
       touched.add(before.at(field.head()));
     }
-  }
-
-  private boolean hasTouched(JsonNode tree) {
-    return tree.isContainer()
-        && (touched.contains(tree) || tree.valueStream().anyMatch(this::hasTouched));
   }
 
   /** Returns the fields of {@code stored} that have a value, and that {@code known} lacks. */
@@ -141,13 +158,17 @@ final class UnknownFields {
     } else if (stored.isObject() && known.isObject()) {
       stored.forEachEntry(
           (name, value) -> {
-            if (!known.has(name) && !value.isNull()) {
+            if (isUnknown(name, value, known)) {
               found.add(at.appendProperty(name));
             } else if (value.isContainer()) {
               find(value, known.get(name), at.appendProperty(name), found);
             }
           });
     }
+  }
+
+  private static boolean isUnknown(String name, JsonNode value, JsonNode known) {
+    return !known.has(name) && !value.isNull();
   }
 
   /** Returns a copy of a tree without these fields. */
@@ -167,8 +188,9 @@ final class UnknownFields {
       return stored.propertyNames().stream()
           .allMatch(name -> !known.has(name) || agrees(stored.get(name), known.get(name)));
     }
-    return stored.isNumber() && known.isNumber()
-        ? stored.decimalValue().compareTo(known.decimalValue()) == 0
-        : stored.isNull() || stored.equals(known);
+    if (stored.isNumber() && known.isNumber()) {
+      return stored.decimalValue().compareTo(known.decimalValue()) == 0;
+    }
+    return stored.isNull() || stored.equals(known);
   }
 }

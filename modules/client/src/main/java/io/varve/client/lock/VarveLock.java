@@ -63,7 +63,7 @@ public final class VarveLock {
    * @hidden
    */
   @Internal
-  @SuppressWarnings("exports")
+  @SuppressWarnings({"exports", "InvalidBlockTag"})
   public VarveLock(HttpTransport transport, String name) {
     this(
         new CoordinationCalls(transport), CoordinationCalls.checkedName(name), DEFAULT_LEASE, null);
@@ -102,7 +102,7 @@ public final class VarveLock {
    * @hidden
    */
   @Internal
-  @SuppressWarnings("exports")
+  @SuppressWarnings({"exports", "InvalidBlockTag"})
   public static Map<String, LockStatus> list(HttpTransport transport, String prefix) {
     return new CoordinationCalls(transport).byName("locks", "prefix", prefix, LockStatus::of);
   }

@@ -36,7 +36,7 @@ public final class VarveQueue {
    * @hidden
    */
   @Internal
-  @SuppressWarnings("exports")
+  @SuppressWarnings({"exports", "InvalidBlockTag"})
   public VarveQueue(HttpTransport transport, String name) {
     this.calls = new CoordinationCalls(transport);
     this.name = CoordinationCalls.checkedName(name);
@@ -48,7 +48,7 @@ public final class VarveQueue {
    * @hidden
    */
   @Internal
-  @SuppressWarnings("exports")
+  @SuppressWarnings({"exports", "InvalidBlockTag"})
   public static Map<String, QueueStatus> list(HttpTransport transport, String prefix) {
     return new CoordinationCalls(transport).byName("queues", "prefix", prefix, QueueStatus::of);
   }

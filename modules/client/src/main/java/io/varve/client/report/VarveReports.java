@@ -45,7 +45,7 @@ public final class VarveReports {
    * @hidden
    */
   @Internal
-  @SuppressWarnings("exports")
+  @SuppressWarnings({"exports", "InvalidBlockTag"})
   public VarveReports(HttpTransport transport) {
     this.transport = transport;
   }

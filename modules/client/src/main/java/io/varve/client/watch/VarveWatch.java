@@ -50,7 +50,7 @@ public final class VarveWatch {
    * @hidden
    */
   @Internal
-  @SuppressWarnings("exports")
+  @SuppressWarnings({"exports", "InvalidBlockTag"})
   public VarveWatch(HttpTransport transport, VarveScan range) {
     if (range.reverse()) {
       throw new IllegalArgumentException("A watch cannot use a reversed range.");
@@ -200,6 +200,7 @@ public final class VarveWatch {
    * @hidden
    */
   @Internal
+  @SuppressWarnings("InvalidBlockTag")
   public RangeCache cache() {
     return new RangeCache(new WatchStream(transport, snapshot().request(true)));
   }

@@ -95,9 +95,9 @@ final class WriteAttempts {
     return mayBeDone;
   }
 
-  /** Returns the slot if the write may have been applied under other credentials, or else null. */
+  /** Returns the slot if the write may have been applied and has a token, or else null. */
   ClientIds.@Nullable Slot slotInDoubtFor(Attempt attempt) {
-    return mayBeDone && !attempt.credentials().equals(credentials) ? slot : null;
+    return mayBeDone && attempt.credentials().first("Authorization").isPresent() ? slot : null;
   }
 
   /** Returns whether the write has a call id from an earlier attempt. */
