@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * After setting the options, call {@link #open} or {@link #publisher}.
  *
  * <pre>{@code
- * try (WatchStream events = varve.watch(Scan.prefix("users/")).after(saved).open()) {
+ * try (WatchStream events = varve.watch(VarveScan.prefix("users/")).after(saved).open()) {
  *   while (events.hasNext()) {
  *     if (events.next() instanceof WatchEvent.Commit commit) {
  *       handle(commit.changes());
