@@ -34,6 +34,8 @@ public final class WriteAdmission {
    */
   private static final long COMMIT_OVERHEAD_BYTES = 512;
 
+  private final WriteThrottle throttle = new WriteThrottle(LockSupport::parkNanos);
+
   private volatile Period period = new Period(Policy.OPEN, Long.MAX_VALUE);
 
   /**
@@ -157,6 +159,13 @@ public final class WriteAdmission {
     before.over.countDown();
   }
 
+  /**
+   * Limits the rate of all writers together from now on; {@link Long#MAX_VALUE} lifts the limit.
+   */
+  public void setMaxBytesPerSecond(long rate) {
+    throttle.setBytesPerSecond(rate);
+  }
+
   public Policy policy() {
     return period.policy;
   }
@@ -184,6 +193,7 @@ public final class WriteAdmission {
     while (!isAdmitted(writes, coordination, now) && now.awaitEnd()) {
       now = period;
     }
+    throttle.acquire(writes.bytes());
   }
 
   /** Returns false if the write must wait for the end of the period. */

@@ -16,5 +16,5 @@ public record WriteMonitorStats(
     Verdict verdict, Reading reading, long reserveBytes, long maxStoreBytes, long excessBytes) {
   /** The findings before the first run. */
   public static final WriteMonitorStats NONE =
-      new WriteMonitorStats(Verdict.OK, new Reading(0, 0, 0, 0, 0, 0, 0), 0, 0, 0);
+      new WriteMonitorStats(Verdict.OK, new Reading(0, 0, 0, 0, 0, 0, 0, 0), 0, 0, 0);
 }

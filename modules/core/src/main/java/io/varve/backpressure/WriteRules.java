@@ -44,7 +44,13 @@ public record WriteRules(
    * The engine. A read looks into each file at level 0, and compaction that is too far behind never
    * catches up. Writers are therefore delayed, increasingly so as the backlog grows, and are
    * finally refused. The thresholds of RocksDB's own stalls are set far higher, because such a
-   * stall would begin abruptly and would hold up the log.
+   * stall would begin abruptly and would hold up the log. The delays hold a saturated store right at
+   * a threshold, so the alarm ends only a fifth below that threshold.
+   *
+   * Prune. Writers can add history faster than prune removes it. Above the size limit of history,
+   * the bytes written in a second are therefore limited, and the limit halves whenever the backlog
+   * doubles. Writes are not refused, and wait only in proportion to their size, because a backlog also arises when
+   * the size limit is lowered, and a light load must not suffer from that (ADR 56).
    */
   private static final int CLEAR_NUMERATOR = 5;
   private static final int CLEAR_DENOMINATOR = 4;
@@ -71,6 +77,12 @@ public record WriteRules(
    */
   private static final int COPIES = 3;
 
+  /** The backlog of prune from which writes are limited to {@link #MAX_BYTES_PER_SECOND}. */
+  private static final long PRUNE_SLOW_BYTES = 512L << 20;
+
+  private static final long MAX_BYTES_PER_SECOND = 32L << 20;
+  private static final long MIN_BYTES_PER_SECOND = 2L << 20;
+
   private static final long LONGEST_DELAY_NANOS = Duration.ofMillis(100).toNanos();
   private static final long STALL_RETRY_MS = 5_000;
 
@@ -86,7 +98,7 @@ public record WriteRules(
     DISK,
     /** The store has reached its size limit. */
     QUOTA,
-    /** The compactions of the storage engine do not keep up with the writes. */
+    /** Prune, or the compactions of the storage engine, do not keep up with the writes. */
     STALL;
 
     /** Whether writes are refused for lack of space. */
@@ -102,6 +114,7 @@ public record WriteRules(
    * @param level0CompactionBytes the bytes that a compaction of level 0 writes before it frees any
    *     space
    * @param compactionBytes the bytes waiting for compaction
+   * @param pruneBacklogBytes the bytes of history above its size limit that are waiting for prune
    */
   public record Reading(
       long freeBytes,
@@ -110,7 +123,13 @@ public record WriteRules(
       long storeBytes,
       long level0Files,
       long level0CompactionBytes,
-      long compactionBytes) {
+      long compactionBytes,
+      long pruneBacklogBytes) {
+    /** Whether the backlog of prune is large enough to limit the rate of writes. */
+    public boolean isPruneBehind() {
+      return pruneBacklogBytes >= PRUNE_SLOW_BYTES;
+    }
+
     /** Returns these readings with the space of another disk. */
     public Reading onDisk(long otherFreeBytes, long otherDiskBytes) {
       return new Reading(
@@ -120,7 +139,8 @@ public record WriteRules(
           storeBytes,
           level0Files,
           level0CompactionBytes,
-          compactionBytes);
+          compactionBytes,
+          pruneBacklogBytes);
     }
   }
 
@@ -148,6 +168,17 @@ public record WriteRules(
     long compaction = reading.level0CompactionBytes() + reading.pendingBytes();
     long left = reading.freeBytes() - reading.pendingBytes() - compaction;
     return Math.max(0, (left - reserveBytes(reading.diskBytes()) / 2) / COPIES);
+  }
+
+  /**
+   * Returns how many bytes may be written in a second, or {@link Long#MAX_VALUE} if prune keeps up.
+   */
+  public long maxBytesPerSecond(Reading reading) {
+    if (!reading.isPruneBehind()) {
+      return WriteThrottle.UNLIMITED;
+    }
+    long rate = MAX_BYTES_PER_SECOND * PRUNE_SLOW_BYTES / reading.pruneBacklogBytes();
+    return Math.max(MIN_BYTES_PER_SECOND, rate);
   }
 
   /**
@@ -203,6 +234,10 @@ public record WriteRules(
     if (isOverQuota(before, reading)) {
       return overQuota(reading);
     }
+    return byBacklog(before, reading);
+  }
+
+  private Verdict byBacklog(Verdict before, Reading reading) {
     double stall =
         Math.max(
             share(reading.level0Files(), level0Slow, level0Stop),
@@ -221,7 +256,13 @@ public record WriteRules(
       long delay = Math.round(stall * LONGEST_DELAY_NANOS);
       return new Verdict(Alarm.STALL, WriteAdmission.Policy.delayed(delay));
     }
-    return Verdict.OK;
+    boolean isStillBehind =
+        before.alarm() == Alarm.STALL
+            && (threshold(reading.level0Files(), true) > level0Slow
+                || threshold(reading.compactionBytes(), true) > compactionSlowBytes);
+    return isStillBehind || reading.isPruneBehind()
+        ? new Verdict(Alarm.STALL, WriteAdmission.Policy.OPEN)
+        : Verdict.OK;
   }
 
   private Admitted byDisk(Verdict before, Reading reading) {

@@ -93,6 +93,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
     WriteMonitorStats before = stats;
     WriteRules.Verdict now = rules.evaluate(before.verdict(), reading);
     admission.setPolicy(now.policy(), capacityBytes(now.policy(), reading));
+    admission.setMaxBytesPerSecond(rules.maxBytesPerSecond(reading));
     MvccStore store = sessions.latest().store();
     boundHistory(store, ofStore);
     store.compaction().setHeadroomBytes(rules.headroomBytes(reading));
@@ -176,10 +177,11 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
           engine.totalSstBytes() + status.logBytes() + engine.memtableBytes(),
           engine.level0Files(),
           engine.level0RoomBytes(),
-          engine.pendingCompactionBytes());
+          engine.pendingCompactionBytes(),
+          store.retention().pruneBacklogBytes());
     } catch (StoreException _) {
       // The engine is not open, and no writer needs to be held up: only the disk matters.
-      return new WriteRules.Reading(free, total, pending, stats.reading().storeBytes(), 0, 0, 0);
+      return new WriteRules.Reading(free, total, pending, stats.reading().storeBytes(), 0, 0, 0, 0);
     }
   }
 
@@ -219,9 +221,13 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
           "The store has %s bytes. Delete keys, or raise varve.disk.max-store-bytes."
               .formatted(reading.storeBytes());
       case STALL ->
-          ("Compaction is behind, with %s files in level 0 and %s bytes pending. Writes are delayed"
-                  + " or refused until it catches up.")
-              .formatted(reading.level0Files(), reading.compactionBytes());
+          reading.isPruneBehind()
+              ? ("Prune is behind, with %s bytes of history above varve.prune.max-history-bytes."
+                      + " The rate of writes is limited until prune catches up.")
+                  .formatted(reading.pruneBacklogBytes())
+              : ("Compaction is behind, with %s files in level 0 and %s bytes pending. Writes are"
+                      + " delayed or refused until it catches up.")
+                  .formatted(reading.level0Files(), reading.compactionBytes());
       case NONE -> "";
     };
   }

@@ -85,6 +85,9 @@ final class MaintenanceCoordinator {
       FlushResult result = flusher.flush(this::prepareFlush);
       commits.signalCapacity();
       postponement.afterFlush(result.bytes());
+      if (result.bytes() > 0) {
+        retention.measureBacklog();
+      }
       return result;
     } catch (StoreException e) {
       if (e.code() == ErrorCode.STORAGE_CORRUPTED) {
@@ -161,8 +164,10 @@ final class MaintenanceCoordinator {
     try {
       state.requireLive();
       postponement.beforePrune();
-      return collector.prune(
-          request, retention.plan(request, order, flushed()), this::yieldToFlush);
+      PruneResult result =
+          collector.prune(request, retention.plan(request, order, flushed()), this::yieldToFlush);
+      retention.measureBacklog();
+      return result;
     } finally {
       stepLock.unlock();
     }

@@ -61,6 +61,7 @@ final class RetentionManager {
   private final AtomicLong giveUpBytes = new AtomicLong();
   private final AtomicBoolean wasAskedToGiveUp = new AtomicBoolean();
   private volatile boolean wasShortened;
+  private volatile long backlogBytes;
   private volatile long defaultMaxBytes = RetentionPolicy.DEFAULT_MAX_HISTORY_BYTES;
 
   /**
@@ -192,9 +193,23 @@ final class RetentionManager {
 
   private List<Cutoff> limited(RetentionPolicy policy, List<Cutoff> cutoffs, long flushed) {
     long upTo = Math.min(flushed, olderThan(RetentionPolicy.MIN_AGE_BY_SIZE));
+    return sizeLimit(policy, upTo).apply(policy.byKey(), cutoffs, giveUpBytes.getAndSet(0));
+  }
+
+  private HistorySizeLimit sizeLimit(RetentionPolicy policy, long upTo) {
     return new HistorySizeLimit(
-            pruneProgress, maxBytes(policy), policy.maxHistoryBytes() != null, upTo)
-        .apply(policy.byKey(), cutoffs, giveUpBytes.getAndSet(0));
+        pruneProgress, maxBytes(policy), policy.maxHistoryBytes() != null, upTo);
+  }
+
+  /** Updates {@link #backlogBytes} after a flush or a prune. Called by one thread at a time. */
+  void measureBacklog() {
+    RetentionState state = logged.inForce();
+    RangeMap<RetentionPolicy.Applied> byKey = state.policy().byKey();
+    backlogBytes = sizeLimit(state.policy(), 0).backlogBytes(byKey, cutoffs(state, byKey));
+  }
+
+  long backlogBytes() {
+    return backlogBytes;
   }
 
   long maxBytes(RetentionPolicy policy) {

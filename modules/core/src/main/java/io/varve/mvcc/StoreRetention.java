@@ -39,6 +39,14 @@ public final class StoreRetention {
     return retention.wasShortened();
   }
 
+  /**
+   * Returns the bytes by which history exceeds its size limit because prune has not removed them
+   * yet, as of the last flush or prune. Reads nothing.
+   */
+  public long pruneBacklogBytes() {
+    return retention.backlogBytes();
+  }
+
   /** For each key, the oldest revision that can be read without a hold. */
   public SafePoints safePoints() {
     return registry.safePoints();

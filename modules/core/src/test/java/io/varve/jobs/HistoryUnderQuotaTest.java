@@ -151,7 +151,7 @@ final class HistoryUnderQuotaTest {
 
   /** Returns the bytes of history after a shortage on a disk that has no room for a compaction. */
   private long historyAfterShortage(long excessBytes) {
-    var reading = new WriteRules.Reading(0, QUOTA_BYTES, 0, QUOTA_BYTES, 0, 0, 0);
+    var reading = new WriteRules.Reading(0, QUOTA_BYTES, 0, QUOTA_BYTES, 0, 0, 0, 0);
     reclaimer.accept(new WriteMonitorStats(WriteRules.Verdict.OK, reading, 0, 0, excessBytes));
     return stores.store().retention().status().historyBytes();
   }

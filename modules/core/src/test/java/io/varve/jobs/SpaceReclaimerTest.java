@@ -107,7 +107,7 @@ final class SpaceReclaimerTest {
   private static WriteMonitorStats seen(long diskFreeBytes, long storeBytes) {
     return new WriteMonitorStats(
         new Verdict(Alarm.QUOTA, Policy.OPEN),
-        new Reading(diskFreeBytes, 1_000_000, 0, storeBytes, 0, 0, 0),
+        new Reading(diskFreeBytes, 1_000_000, 0, storeBytes, 0, 0, 0, 0),
         1_000,
         storeBytes,
         0);

@@ -422,6 +422,40 @@ final class RetentionTest {
   }
 
   @Test
+  void pruneBacklog_isTheHistoryAboveTheLimit_thatAnUnfinishedCutWillRemove() {
+    open(new RetentionPolicy(null, null, 20_000L, null));
+    overwrite("a", 31);
+    pruneAfter(Duration.ofMinutes(4));
+    assertThat(store().retention().pruneBacklogBytes()).as("too young to be cut").isZero();
+
+    clock.advance(MINUTE);
+    assertThat(store().prune(PruneRequest.scheduled(Duration.ZERO)).complete()).isFalse();
+    assertThat(store().retention().pruneBacklogBytes()).isBetween(10_000L, 13_000L);
+    overwrite("a", 5);
+    assertThat(store().retention().pruneBacklogBytes()).isBetween(15_000L, 18_000L);
+    overwrite("a", 30);
+    assertThat(store().retention().pruneBacklogBytes()).as("the cut").isBetween(20_000L, 23_000L);
+
+    pruneAfter(Duration.ZERO);
+
+    assertThat(store().retention().status().historyBytes()).isGreaterThan(20_000L);
+    assertThat(store().retention().pruneBacklogBytes()).isZero();
+  }
+
+  @Test
+  void pruneBacklog_excludesHeldVersions() {
+    open(new RetentionPolicy(null, null, 1L, null));
+    write("a", "b");
+    var _ = store().holds().add("00000000000000aa", null, Duration.ofHours(1), null);
+    write("a", "b");
+
+    pruneAfter(Duration.ofMinutes(5));
+
+    assertThat(store().retention().status().historyBytes()).isGreaterThan(2_000L);
+    assertThat(store().retention().pruneBacklogBytes()).isZero();
+  }
+
+  @Test
   void sizeLimit_keepsTheLastFiveMinutesAndHeldVersions() {
     open(new RetentionPolicy(null, null, 1L, null));
     overwrite("a", 3);

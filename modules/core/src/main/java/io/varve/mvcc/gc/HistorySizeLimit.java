@@ -5,6 +5,7 @@ import io.varve.model.history.RangeMap;
 import io.varve.model.history.RetentionPolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -85,14 +86,7 @@ public record HistorySizeLimit(
   public List<Cutoff> apply(
       RangeMap<RetentionPolicy.Applied> rules, List<Cutoff> cutoffs, long giveUpBytes) {
     List<RangeProgress> ranges = pruneProgress.ranges();
-    long stored =
-        ranges.stream()
-            .mapToLong(
-                one ->
-                    one.retainedBytes
-                        + (isExempt(rules.get(one.range.first())) ? 0 : one.pendingBytes))
-            .sum();
-    if (stored <= BEGINS_AT * maxBytes && giveUpBytes == 0) {
+    if (storedBytes(ranges, rules) <= BEGINS_AT * maxBytes && giveUpBytes == 0) {
       return cutoffs;
     }
     List<History> all = new ArrayList<>();
@@ -116,6 +110,43 @@ public record HistorySizeLimit(
                 all.get(i)
                     .cutoffFor(rules.parts().get(i).value().prefix() == null ? first : second))
         .toList();
+  }
+
+  /**
+   * Returns the bytes by which history exceeds the bound only because prune has not finished a cut.
+   * History that prune may not remove, such as that of the last minutes, does not count.
+   *
+   * @param cutoffs the cutoffs in force, one for each range
+   */
+  public long backlogBytes(RangeMap<RetentionPolicy.Applied> rules, List<Cutoff> cutoffs) {
+    List<RangeProgress> ranges = pruneProgress.ranges();
+    long excess = storedBytes(ranges, rules) - maxBytes;
+    long due = 0;
+    for (int i = 0; i < cutoffs.size() && due < excess; i++) {
+      RangeProgress progress = PruneProgress.find(ranges, rules.parts().get(i).range());
+      due += progress == null ? 0 : pendingBytesUpTo(progress, cutoffs.get(i).bySize());
+    }
+    return Math.clamp(excess, 0, due);
+  }
+
+  private long pendingBytesUpTo(RangeProgress progress, long revision) {
+    LongAdder bytes = new LongAdder();
+    pruneProgress.visit(
+        PendingFlush.key(progress.id, progress.position, 0),
+        flush -> {
+          boolean isDue = flush.rangeId() == progress.id && flush.last() <= revision;
+          bytes.add(isDue ? flush.bytes() : 0);
+          return isDue;
+        });
+    return bytes.sum();
+  }
+
+  private long storedBytes(List<RangeProgress> ranges, RangeMap<RetentionPolicy.Applied> rules) {
+    return ranges.stream()
+        .mapToLong(
+            one ->
+                one.retainedBytes + (isExempt(rules.get(one.range.first())) ? 0 : one.pendingBytes))
+        .sum();
   }
 
   /** Estimates what earlier cuts have left behind, which {@link #bytesAfter} does not count. */

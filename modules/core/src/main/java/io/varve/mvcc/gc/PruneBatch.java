@@ -21,11 +21,11 @@ final class PruneBatch {
   /** Heap that a candidate takes beside the bytes of its key. */
   private static final int OVERHEAD_BYTES = 128;
 
-  /** Each page reads a part of the change index for each flush. */
+  /**
+   * Each page reads a part of the change index for each flush. The bytes of a batch are not
+   * limited, because each further batch would seek the same busy keys again.
+   */
   private static final int MAX_FLUSHES = 1_024;
-
-  /** The history after which a batch takes no further flush. */
-  private static final long MAX_HISTORY_BYTES = 1L << 30;
 
   private final PruneProgress pruneProgress;
   private final RangeProgress progress;
@@ -53,7 +53,7 @@ final class PruneBatch {
     if (flush.rangeId() != progress.id || flush.first() > rule.cutoff().highest()) {
       return false;
     }
-    isFull = flush.last() > upTo && (due.size() >= MAX_FLUSHES || dueBytes >= MAX_HISTORY_BYTES);
+    isFull = flush.last() > upTo && due.size() >= MAX_FLUSHES;
     if (isFull) {
       return false;
     }
