@@ -47,7 +47,7 @@ public final class StoreMeters implements MeterBinder {
     for (Alarm alarm : ALARMS) {
       Gauge.builder("varve.alarm", () -> monitor.stats().verdict().alarm() == alarm ? 1 : 0)
           .tag("type", alarm.name().toLowerCase(Locale.ROOT))
-          .description("1 while writes are delayed or refused for this reason")
+          .description("1 from when writes are delayed or refused until the cause has receded")
           .register(registry);
     }
     Gauge.builder("varve.write.stall.state", this::stallState)
@@ -56,7 +56,7 @@ public final class StoreMeters implements MeterBinder {
         .register(registry);
     Gauge.builder("varve.throttle", () -> ruling().delayNanos() / NANOS_PER_SECOND)
         .baseUnit("seconds")
-        .description("Delay added to each write")
+        .description("Delay added to each write while compaction is behind")
         .register(registry);
     Gauge.builder("varve.writes.stuck", this::stuck)
         .description("1 while a write to the commit log has exceeded the commit timeout")
@@ -89,7 +89,7 @@ public final class StoreMeters implements MeterBinder {
     if (now.admitted() != Admitted.ALL) {
       return STOPPED;
     }
-    return now.delayNanos() > 0 ? 1 : 0;
+    return now.delayNanos() > 0 || monitor.stats().reading().isPruneBehind() ? 1 : 0;
   }
 
   private Policy ruling() {

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -34,7 +33,7 @@ public final class WriteAdmission {
    */
   private static final long COMMIT_OVERHEAD_BYTES = 512;
 
-  private final WriteThrottle throttle = new WriteThrottle(LockSupport::parkNanos);
+  private final WriteThrottle throttle = new WriteThrottle(WriteAdmission::sleepNanos);
 
   private volatile Period period = new Period(Policy.OPEN, Long.MAX_VALUE);
 
@@ -193,7 +192,26 @@ public final class WriteAdmission {
     while (!isAdmitted(writes, coordination, now) && now.awaitEnd()) {
       now = period;
     }
-    throttle.acquire(writes.bytes());
+  }
+
+  /**
+   * Holds up the writer of a finished commit while the rate of writes is limited. A writer waits
+   * after its commit, because it then holds no lock that other writers need.
+   */
+  public void pace(WriteSet committed) {
+    throttle.acquire(committed.bytes());
+  }
+
+  /**
+   * Sleeps, unless the thread is interrupted. Parking would not do, because the end of a writer's
+   * earlier commit unparks that writer.
+   */
+  private static void sleepNanos(long nanos) {
+    try {
+      TimeUnit.NANOSECONDS.sleep(nanos);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** Returns false if the write must wait for the end of the period. */
@@ -201,9 +219,7 @@ public final class WriteAdmission {
     Policy policy = now.policy;
     return switch (policy.admitted()) {
       case ALL -> {
-        if (policy.delayNanos() > 0) {
-          LockSupport.parkNanos(policy.delayNanos());
-        }
+        sleepNanos(policy.delayNanos());
         yield now.isUnbounded() || now.tryReserve(writes.bytes() + coordination.addedBytes);
       }
       case DELETES -> {

@@ -7,6 +7,7 @@ import io.varve.log.codec.RetentionCodec;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.Cutoff;
 import io.varve.model.history.PruneOrder;
 import io.varve.model.history.RangeMap;
@@ -62,6 +63,13 @@ final class RetentionManager {
   private final AtomicBoolean wasAskedToGiveUp = new AtomicBoolean();
   private volatile boolean wasShortened;
   private volatile long backlogBytes;
+
+  /**
+   * The rules of the last scheduled prune, which continues until it is complete. Writers must not
+   * wait for a higher cutoff that no prune is working on.
+   */
+  private volatile RangeMap<PruneRule> scheduledRules = RangeMap.of(new PruneRule(1, Cutoff.NONE));
+
   private volatile long defaultMaxBytes = RetentionPolicy.DEFAULT_MAX_HISTORY_BYTES;
 
   /**
@@ -203,9 +211,13 @@ final class RetentionManager {
 
   /** Updates {@link #backlogBytes} after a flush or a prune. Called by one thread at a time. */
   void measureBacklog() {
-    RetentionState state = logged.inForce();
-    RangeMap<RetentionPolicy.Applied> byKey = state.policy().byKey();
-    backlogBytes = sizeLimit(state.policy(), 0).backlogBytes(byKey, cutoffs(state, byKey));
+    RetentionPolicy policy = policy();
+    try {
+      backlogBytes = sizeLimit(policy, 0).backlogBytes(policy.byKey(), scheduledRules);
+    } catch (StoreException _) {
+      // An estimate must not fail a flush. Prune reads the same rows, and reports the error.
+      backlogBytes = 0;
+    }
   }
 
   long backlogBytes() {
@@ -286,9 +298,13 @@ final class RetentionManager {
             .keepAge();
     long logUpTo = Math.max(olderThan(keepAge), olderThan(LOG_AGE_ON_REQUEST));
     List<PruneOrder> ofCluster = settings.isReplica() ? state.orders() : List.of();
+    RangeMap<PruneRule> rules = rules();
+    if (request.log() == LogTrimPolicy.BY_SETTINGS) {
+      scheduledRules = rules;
+    }
     return new GarbageCollector.Work(
         state.policy(),
-        rules(),
+        rules,
         order == null ? ofCluster : List.of(order),
         logUpTo,
         maxBytes(state.policy()),

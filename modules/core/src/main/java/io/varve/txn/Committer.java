@@ -458,6 +458,7 @@ final class Committer implements AutoCloseable {
       store.afterVisible();
       request.phases().endAt(CommitPhase.WAL, loggedNanos);
       request.phases().end(CommitPhase.PUBLISH);
+      admission.pace(request.writes());
       return new Revision(ordered.logged().revision());
     }
   }

@@ -34,6 +34,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -167,6 +168,33 @@ final class WriteAdmissionTest {
     admission.setPolicy(Policy.delayed(1), Long.MAX_VALUE);
     write(view -> view.put(KEY, VALUE));
     assertThat(manager.history(KEY, 10)).hasSize(1);
+  }
+
+  /** An owner of a range orders its commits under a lock, and waits for them outside that lock. */
+  @Test
+  void throttledWriter_sleepsAfterItsCommit() {
+    admission.setMaxBytesPerSecond(1);
+    AtomicInteger acknowledged = new AtomicInteger();
+    Runnable repeat =
+        () -> {
+          while (!Thread.currentThread().isInterrupted()) {
+            write(view -> view.put(KEY, VALUE));
+            acknowledged.incrementAndGet();
+          }
+        };
+    Thread writer = Thread.ofPlatform().start(repeat);
+    try {
+      await()
+          .until(() -> isSleeping(writer) && manager.history(KEY, 99).size() > acknowledged.get());
+    } finally {
+      writer.interrupt();
+      await().until(() -> !writer.isAlive());
+    }
+  }
+
+  private static boolean isSleeping(Thread thread) {
+    return Stream.of(thread.getStackTrace())
+        .anyMatch(frame -> frame.getMethodName().equals("sleep"));
   }
 
   /** A fast writer must not fill the disk between two looks at it. */

@@ -118,7 +118,7 @@ final class SpaceReclaimerTest {
   }
 
   @Test
-  void flushesAndTrimsTheLogToItsNewestFile() {
+  void reclaim_flushesAndTrimsTheLogToItsNewestFile() {
     put("x".repeat(SEGMENT_BYTES));
     put("y".repeat(SEGMENT_BYTES));
     long last = put("2");

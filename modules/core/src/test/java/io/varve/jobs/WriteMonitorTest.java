@@ -108,10 +108,9 @@ final class WriteMonitorTest {
     Runnable repeat =
         () -> {
           while (!Thread.currentThread().isInterrupted()) {
-            admission.admit(writes);
+            admission.pace(writes);
           }
         };
-    admission.setPolicy(WriteAdmission.Policy.OPEN, Long.MAX_VALUE); // so only the rate is limited
     Thread writer = Thread.ofPlatform().start(repeat);
     try {
       await().until(() -> writer.getState() == Thread.State.TIMED_WAITING);

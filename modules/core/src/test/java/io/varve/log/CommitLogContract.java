@@ -91,7 +91,7 @@ public abstract class CommitLogContract {
   }
 
   @Test
-  void revisionsWithGaps() {
+  void revisionsWithGaps_areReadBack() {
     List<LogRecord> commits =
         List.of(TestLog.commit(5, 0, 10), TestLog.commit(9, 5, 10), TestLog.commit(40, 9, 10));
     TestLog.append(log, commits);
@@ -104,7 +104,7 @@ public abstract class CommitLogContract {
   }
 
   @Test
-  void recordsOfEveryKind() {
+  void recordsOfEveryKind_areReadBack() {
     List<LogRecord> records =
         List.of(
             TestLog.commit(1, 0, 10),

@@ -166,7 +166,7 @@ final class RangeDeleteTest {
 
   /** Whoever reads the past while a flush brings the tombstones must not cache what they end. */
   @Test
-  void keyThatIsReadDuringTheFlushDoesNotComeBack() {
+  void keyThatIsReadDuringTheFlush_doesNotComeBack() {
     long put = StoreCommits.commit(store, put("jobs/1", "v"));
     store.flush();
     StoreCommits.deleteRange(store, JOBS);
@@ -183,7 +183,7 @@ final class RangeDeleteTest {
 
   /** More keys than a step of a prune or of the flush takes at a time. */
   @Test
-  void pruneGivesTheSpaceOfAllKeysBack() {
+  void prune_freesTheSpaceOfAllKeys() {
     List<Write> puts = new ArrayList<>();
     for (int i = 0; i < 45_000; i++) {
       puts.add(put("jobs/" + i, "v"));

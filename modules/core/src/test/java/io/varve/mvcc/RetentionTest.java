@@ -35,7 +35,9 @@ import io.varve.mvcc.schema.AuthorTable;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;
+import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageService;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -77,6 +79,7 @@ final class RetentionTest {
   private final ManualClock clock = new ManualClock(1_700_000_000_000L);
   private final InMemoryStorageService.State engine = new InMemoryStorageService.State();
   private final MemoryLogs logs = new MemoryLogs(1);
+  private @Nullable StorageService storage;
   private @Nullable MvccStore opened;
 
   @AfterEach
@@ -429,6 +432,9 @@ final class RetentionTest {
     assertThat(store().retention().pruneBacklogBytes()).as("too young to be cut").isZero();
 
     clock.advance(MINUTE);
+    assertThat(store().prune(new PruneRequest(null, false, Duration.ZERO)).complete()).isFalse();
+    assertThat(store().retention().pruneBacklogBytes()).as("no prune continues").isZero();
+
     assertThat(store().prune(PruneRequest.scheduled(Duration.ZERO)).complete()).isFalse();
     assertThat(store().retention().pruneBacklogBytes()).isBetween(10_000L, 13_000L);
     overwrite("a", 5);
@@ -440,6 +446,23 @@ final class RetentionTest {
 
     assertThat(store().retention().status().historyBytes()).isGreaterThan(20_000L);
     assertThat(store().retention().pruneBacklogBytes()).isZero();
+  }
+
+  @Test
+  void pruneBacklog_withADamagedRow_doesNotFailAFlush() {
+    open(new RetentionPolicy(null, null, 1L, null));
+    overwrite("a", 3);
+    clock.advance(Duration.ofMinutes(5));
+    assertThat(store().prune(PruneRequest.scheduled(Duration.ZERO)).complete()).isFalse();
+    try (StorageIterator rows = store().storage().iterate(ColumnFamily.META)) {
+      rows.seek(StoreMeta.ascii("prune/"));
+      storage().write(new StorageBatch().put(ColumnFamily.META, rows.key(), new byte[1]));
+    }
+
+    write("a");
+
+    assertThat(store().retention().pruneBacklogBytes()).isZero();
+    StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> pruneAfter(MINUTE));
   }
 
   @Test
@@ -765,9 +788,13 @@ final class RetentionTest {
         MvccStoreContract.settings(directory, Durability.SYNC_ON_COMMIT, logs)
             .with(policy)
             .with(temporary);
-    opened =
-        MvccStoreFactory.open(
-            InMemoryStorageService.over(engine), settings, clock, StoreId.of(1), MvccListener.NONE);
+    storage = InMemoryStorageService.over(engine);
+    opened = MvccStoreFactory.open(storage, settings, clock, StoreId.of(1), MvccListener.NONE);
+  }
+
+  /** Returns the writable engine of the store. */
+  private StorageService storage() {
+    return Objects.requireNonNull(storage);
   }
 
   private MvccStore store() {

@@ -116,17 +116,20 @@ public record HistorySizeLimit(
    * Returns the bytes by which history exceeds the bound only because prune has not finished a cut.
    * History that prune may not remove, such as that of the last minutes, does not count.
    *
-   * @param cutoffs the cutoffs in force, one for each range
+   * @param cut the rules with which prune is working
    */
-  public long backlogBytes(RangeMap<RetentionPolicy.Applied> rules, List<Cutoff> cutoffs) {
+  public long backlogBytes(RangeMap<RetentionPolicy.Applied> rules, RangeMap<PruneRule> cut) {
     List<RangeProgress> ranges = pruneProgress.ranges();
     long excess = storedBytes(ranges, rules) - maxBytes;
-    long due = 0;
-    for (int i = 0; i < cutoffs.size() && due < excess; i++) {
-      RangeProgress progress = PruneProgress.find(ranges, rules.parts().get(i).range());
-      due += progress == null ? 0 : pendingBytesUpTo(progress, cutoffs.get(i).bySize());
+    if (excess <= 0) {
+      return 0;
     }
-    return Math.clamp(excess, 0, due);
+    long due = 0;
+    for (RangeMap.Part<PruneRule> part : cut.parts()) {
+      RangeProgress progress = PruneProgress.find(ranges, part.range());
+      due += progress == null ? 0 : pendingBytesUpTo(progress, part.value().cutoff().bySize());
+    }
+    return Math.min(excess, due);
   }
 
   private long pendingBytesUpTo(RangeProgress progress, long revision) {

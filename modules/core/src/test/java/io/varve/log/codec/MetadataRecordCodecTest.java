@@ -105,7 +105,7 @@ final class MetadataRecordCodecTest {
   }
 
   @Test
-  void goldenBytes() {
+  void encoding_equalsTheGoldenBytes() {
     GOLDEN.forEach(
         (hex, logged) -> {
           byte[] bytes = encode(logged);

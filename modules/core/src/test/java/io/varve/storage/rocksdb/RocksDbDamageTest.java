@@ -377,7 +377,7 @@ final class RocksDbDamageTest {
 
   /** The next number after 999999 comes before it in the order of names. */
   @Test
-  void logsAreReadInTheOrderOfTheirNumbers() throws IOException {
+  void logs_areReadInTheOrderOfTheirNumbers() throws IOException {
     byte[] whole = Files.readAllBytes(RocksDbTestStore.files(crashedStore(), ".log").getLast());
     byte[] torn = Arrays.copyOf(whole, whole.length - 1);
     Path logs = Files.createDirectory(temporary.resolve("logs"));

@@ -111,7 +111,7 @@ final class IsolationTest {
   /** Lost update: increments of a few counters from all threads are all there. */
   @ParameterizedTest(name = "{0}, {1}")
   @MethodSource("isolationsAndDurabilities")
-  void incrementsAreNotLost(Isolation isolation, Durability durability) throws Exception {
+  void increments_areNotLost(Isolation isolation, Durability durability) throws Exception {
     int counters = 3;
     try (TestManager store = open(durability)) {
       for (int i = 0; i < counters; i++) {
@@ -160,7 +160,7 @@ final class IsolationTest {
   /** Bank: transfers never change the total, in any scan, at any moment. */
   @ParameterizedTest(name = "{0}, {1}")
   @MethodSource("isolationsAndDurabilities")
-  void transfersKeepTheTotal(Isolation isolation, Durability durability) throws Exception {
+  void transfers_keepTheTotal(Isolation isolation, Durability durability) throws Exception {
     AtomicInteger writing = new AtomicInteger(WRITERS);
     AtomicLong scans = new AtomicLong();
     try (TestManager store = open(durability)) {
@@ -297,7 +297,7 @@ final class IsolationTest {
    */
   @ParameterizedTest(name = "{0}, {1}")
   @MethodSource("isolationsAndDurabilities")
-  void readersSeeWholeTransactions(Isolation isolation, Durability durability) throws Exception {
+  void readers_seeWholeTransactions(Isolation isolation, Durability durability) throws Exception {
     List<Key> keys = List.of(Key.of("a"), Key.of("k"), Key.of("z"));
     AtomicInteger writing = new AtomicInteger(WRITERS / 2);
     try (TestManager store = open(durability)) {

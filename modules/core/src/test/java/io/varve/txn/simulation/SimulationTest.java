@@ -51,7 +51,7 @@ final class SimulationTest {
   @ParameterizedTest(name = "seed={0}")
   @MethodSource("seeds")
   @Timeout(value = 60, unit = TimeUnit.SECONDS)
-  void storeBehavesAsTheModelDoes(long seed) {
+  void store_behavesAsTheModelDoes(long seed) {
     // Four seeds of five in the heap, where power can fail; the fifth on files.
     boolean onRocksDb = seed % 5 == 0;
     var random = new Random(seed);
