@@ -53,7 +53,8 @@ final class ConsoleSignInIT {
     for (String key : new String[] {"orders/1", "salaries/1"}) {
       new Api(port).put("/v1/kv/" + key, "value of " + key, token);
     }
-    browser.openConsole(port, "");
+    // Not in the console itself, which stores the token again when the server has accepted it.
+    browser.openConsole(port, "core/session.js");
     browser.run("sessionStorage.clear()");
     browser.open("http://127.0.0.1:" + port + "/");
     browser.awaitText("Sign in to Varve");
