@@ -1,6 +1,7 @@
 package io.varve.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.varve.backpressure.WriteAdmission;
 import io.varve.backpressure.WriteMonitorStats;
@@ -105,8 +106,21 @@ final class HistoryUnderQuotaTest {
     var _ = StoreCommits.commit(stores.store(), new Write(Key.of(key), Value.wrap(bytes, null)));
     Revision written = stores.store().visible();
     var _ = stores.store().flush();
+    awaitEngineIdle();
     now = now.plusSeconds(60);
     return written;
+  }
+
+  /** A compaction that RocksDB has begun by itself would change the size at any later moment. */
+  private void awaitEngineIdle() {
+    await()
+        .pollInterval(Duration.ofMillis(2))
+        .until(
+            () -> stores.store().storage().stats(),
+            engine ->
+                engine.pendingCompactionBytes() == 0
+                    && engine.runningCompactions() == 0
+                    && engine.totalSstBytes() == engine.liveSstBytes());
   }
 
   private WriteMonitorStats check() {
