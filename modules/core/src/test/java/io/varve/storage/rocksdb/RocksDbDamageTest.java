@@ -116,7 +116,10 @@ final class RocksDbDamageTest {
 
     try (StorageService storage = RocksDbTestStore.open(crashed)) {
       assertThat(RocksDbTestStore.bytesOnDisk(crashed, ".sst")).isGreaterThan(2 * BATCHES * 1_000L);
-      assertThat(RocksDbTestStore.bytesOnDisk(crashed, ".log")).isLessThan(1_000);
+      // A background thread deletes the recovered log.
+      await()
+          .untilAsserted(
+              () -> assertThat(RocksDbTestStore.bytesOnDisk(crashed, ".log")).isLessThan(1_000));
       assertThat(RocksDbTestStore.countRows(storage, META)).isEqualTo(2 * BATCHES);
     }
   }

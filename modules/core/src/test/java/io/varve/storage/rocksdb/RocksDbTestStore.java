@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -107,10 +107,13 @@ final class RocksDbTestStore {
   /** What a crash of the process at this moment would leave, in another directory. */
   static void copyAsAfterCrash(Path from, Path to) throws IOException {
     Files.createDirectories(to);
-    List<Path> files = new ArrayList<>(files(from, ""));
-    for (Path file : files) {
+    for (Path file : files(from, "")) {
       if (Files.isRegularFile(file) && !file.endsWith("LOCK")) {
-        Files.copy(file, to.resolve(file.getFileName()));
+        try {
+          Files.copy(file, to.resolve(file.getFileName()));
+        } catch (NoSuchFileException _) {
+          // A background thread has just deleted an obsolete file.
+        }
       }
     }
   }
