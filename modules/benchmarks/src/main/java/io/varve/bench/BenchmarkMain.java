@@ -8,7 +8,7 @@ import io.varve.bench.servers.ServersCommand;
 import io.varve.bench.servers.YcsbCommand;
 import io.varve.bench.stores.ContenderKind;
 import io.varve.bench.tuning.AdaptiveBatchBenchmark;
-import io.varve.bench.tuning.OverwriteCommand;
+import io.varve.bench.tuning.OverwriteBenchmark;
 import io.varve.bench.tuning.TuningCommand;
 import io.varve.bench.worker.WorkerCommand;
 import picocli.CommandLine;
@@ -22,7 +22,7 @@ import picocli.CommandLine;
       CompareCommand.class,
       EtcdCommand.class,
       EvmCommand.class,
-      OverwriteCommand.class,
+      OverwriteBenchmark.class,
       ServersCommand.class,
       TuningCommand.class,
       WorkerCommand.class,

@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
       "Overwrites 200,000 keys with values of 600 bytes, in process, with the default retention.",
       "Prints a line for each minute. The disk needs 40 GB of free space."
     })
-public final class OverwriteCommand implements Callable<Integer> {
+public final class OverwriteBenchmark implements Callable<Integer> {
   private static final int KEYS = 200_000;
   private static final int VALUE_BYTES = 600;
   private static final int PUTS_PER_COMMIT = 10;
@@ -103,7 +103,7 @@ public final class OverwriteCommand implements Callable<Integer> {
     for (long dueNanos = System.nanoTime(); isWriting; dueNanos += periodNanos) {
       LockSupport.parkNanos(dueNanos - System.nanoTime());
       try {
-        var _ = store.write(OverwriteCommand::putRandomValues);
+        var _ = store.write(OverwriteBenchmark::putRandomValues);
         puts.add(PUTS_PER_COMMIT);
       } catch (StoreException e) {
         if (e.code() != ErrorCode.WRITE_STALL) {
