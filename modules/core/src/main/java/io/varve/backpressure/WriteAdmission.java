@@ -196,7 +196,8 @@ public final class WriteAdmission {
 
   /**
    * Holds up the writer of a finished commit while the rate of writes is limited. A writer waits
-   * after its commit, because it then holds no lock that other writers need.
+   * after its commit, because it then holds no lock that all writers need. A transaction that has
+   * reserved keys keeps them during the wait, so writers of those keys may wait with it.
    */
   public void pace(WriteSet committed) {
     throttle.acquire(committed.bytes());

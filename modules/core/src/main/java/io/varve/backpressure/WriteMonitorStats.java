@@ -1,5 +1,6 @@
 package io.varve.backpressure;
 
+import io.varve.backpressure.WriteRules.Alarm;
 import io.varve.backpressure.WriteRules.Reading;
 import io.varve.backpressure.WriteRules.Verdict;
 
@@ -17,4 +18,16 @@ public record WriteMonitorStats(
   /** The findings before the first run. */
   public static final WriteMonitorStats NONE =
       new WriteMonitorStats(Verdict.OK, new Reading(0, 0, 0, 0, 0, 0, 0, 0), 0, 0, 0);
+
+  /**
+   * Whether the alarm or the admitted writes differ from those of {@code before}, or prune has
+   * become a further cause of a stall.
+   */
+  public boolean hasChangedSince(WriteMonitorStats before) {
+    return verdict.alarm() != before.verdict.alarm()
+        || verdict.policy().admitted() != before.verdict.policy().admitted()
+        || (verdict.alarm() == Alarm.STALL
+            && reading.isPruneBehind()
+            && !before.reading.isPruneBehind());
+  }
 }

@@ -110,7 +110,10 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
     if (excessBytes == 0) {
       store.retention().giveUpHistory(0); // a follower keeps the request until it leads
     }
-    boolean isNew = logChange(before.verdict(), now, reading);
+    boolean isNew = stats.hasChangedSince(before);
+    if (isNew) {
+      logChange(before.verdict(), now, reading);
+    }
     if (now.alarm().isFull()) {
       StoreStatus status = lastStatus;
       reclaimSpace(isNew, status == null ? Revision.ZERO : status.revisions().visible());
@@ -194,12 +197,8 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
     }
   }
 
-  /** Logs a change of the verdict; returns whether there is one. */
-  private static boolean logChange(
+  private static void logChange(
       WriteRules.Verdict before, WriteRules.Verdict now, WriteRules.Reading reading) {
-    if (before.alarm() == now.alarm() && before.policy().admitted() == now.policy().admitted()) {
-      return false;
-    }
     if (now.alarm() == WriteRules.Alarm.NONE) {
       log.info("The {} alarm has cleared; all writes are admitted.", before.alarm());
     } else {
@@ -209,7 +208,6 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
           now.policy().admitted(),
           explain(now.alarm(), reading));
     }
-    return true;
   }
 
   private static String explain(WriteRules.Alarm alarm, WriteRules.Reading reading) {
