@@ -71,7 +71,7 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void singleKeys() {
+  void replace_appliesToAnUnchangedKey() {
     varve.put("users/42", "Ada");
     Optional<VarveEntry> user = varve.get("users/42");
     String name = user.map(VarveEntry::text).orElse("unknown");
@@ -86,7 +86,7 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void ranges() {
+  void scanAll_streamsAPrefix() {
     varve.put("client-users/1", "Grace");
     try (var users = varve.scanAll(VarveScan.prefix("client-users/"))) {
       List<String> names = users.map(VarveEntry::text).toList();
@@ -95,7 +95,7 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void transactions() {
+  void transact_returnsTheResultOfItsFunction() {
     varve.put("accounts/a", "100");
     varve.put("accounts/b", "0");
     long left =
@@ -111,7 +111,7 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void typedValues() {
+  void update_changesATypedValue() {
     record Order(String item, int count, boolean paid) {}
 
     varve.putJson("shop/7", new Order("fig", 3, false));
@@ -124,7 +124,7 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void expiry() {
+  void touchedKey_hasAnExpiry() {
     VarveValue session = VarveValue.json("{\"user\":42}");
     varve.put("sessions/a1", session.expiringAfter(Duration.ofMinutes(30)));
     varve.run(ConditionalTransaction.of(VarveOperation.touch("sessions/a1", Duration.ofHours(1))));
@@ -133,7 +133,7 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void conditionalTransaction() {
+  void conditionalTransaction_runsItsThenBranch() {
     varve.put("stock/fig", "10");
     ConditionalTransaction.Result sale =
         varve.run(
@@ -146,7 +146,7 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void lock() throws InterruptedException {
+  void fence_admitsTheHolderOfTheLock() throws InterruptedException {
     try (HeldLock held = varve.lock("locks/report").acquire()) {
       held.onLost(Thread.currentThread()::interrupt);
       String report = buildReport();
@@ -165,7 +165,7 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void election() throws InterruptedException {
+  void election_makesTheLeaderHoldTheLock() throws InterruptedException {
     VarveLock scheduler = varve.lock("locks/scheduler").owner("10.0.0.7:8080");
     LeaderElection election =
         scheduler.elect(
@@ -186,7 +186,7 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void jobs() throws InterruptedException {
+  void acknowledgedJob_leavesItsQueue() throws InterruptedException {
     record Mail(String to, String text) {}
 
     VarveQueue outbox = varve.queue("queues/mail");
@@ -206,7 +206,7 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void jobInATransaction() throws InterruptedException {
+  void acknowledge_commitsWithItsTransaction() throws InterruptedException {
     VarveQueue orders = varve.queue("queues/orders");
     orders.add(VarveValue.text("plum"));
     try (QueueConsumer consumer = orders.consumer();
@@ -226,14 +226,14 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void messages() {
+  void message_appearsInTheHistory() {
     varve.withMessage("Open the sale").put("flags/sale", "on");
     String why = varve.history("flags/sale").versions().get(0).message();
     assertThat(why).isEqualTo("Open the sale");
   }
 
   @Test
-  void compareAndUndo() {
+  void revert_undoesWhatTheDiffShows() {
     VarveScan settings = VarveScan.prefix("settings/");
     HistoryPoint good = HistoryPoint.of(varve.put("settings/timeout", "30s").revision());
     varve.put("settings/timeout", "1ms");
@@ -263,7 +263,7 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void queue() {
+  void pop_removesTheFirstKeys() {
     varve.put("client-jobs/1", "paint");
     varve.put("client-jobs/2", "dry");
     varve.put("client-jobs/3", "ship");
@@ -274,7 +274,7 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void bulk() {
+  void bulkLoad_countsItsOperations() {
     BulkResult loaded =
         varve.bulkLoad(
             IntStream.range(0, 5_000)
@@ -283,7 +283,7 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void watch() {
+  void watch_beginsAfterARevision() {
     long paid = varve.put("orders/1", "paid").revision();
     long last = varve.put("orders/2", "paid").revision();
     String position = "";
@@ -305,7 +305,7 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void mirror() {
+  void rangeCache_followsWrites() {
     varve.put("config/limit", "10");
     try (RangeCache config = varve.cache(VarveScan.prefix("config/"))) {
       config.awaitCurrent(Duration.ofSeconds(10));
@@ -319,7 +319,7 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void admin() {
+  void admin_createsAHoldAndACheckpoint() {
     varve.put("client-admins/1", "Ada");
     VarveAdmin admin = varve.admin();
     HoldInfo hold = admin.createHold(Duration.ofHours(6));
@@ -334,7 +334,7 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void readme() {
+  void readmeExample_commitsAndReadsThePast() {
     URI uri = URI.create("http://127.0.0.1:" + port);
     VarveClient client = VarveClient.connect(uri);
     long before = client.put("seats", "10").revision();
@@ -355,7 +355,7 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void severalKeys() {
+  void getAll_readsSeveralKeys() {
     varve.put("users/43", "Grace");
 
     Map<String, VarveEntry> found = varve.getAll(List.of("users/42", "users/43"));

@@ -43,7 +43,7 @@ final class CheckpointPropertiesTest {
   }
 
   @Test
-  void defaults() {
+  void defaults_scheduleAndRestoreNoCheckpoint() {
     assertThat(checkpoint()).isEqualTo(new CheckpointProperties(null, Duration.ZERO, 5, true));
     assertThat(bind(StoreProperties.class, "varve").checkpointToRestore()).isNull();
   }

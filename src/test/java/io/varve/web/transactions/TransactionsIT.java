@@ -232,7 +232,7 @@ final class TransactionsIT {
   }
 
   @Test
-  void keysOfAnyBytes() {
+  void binaryKey_isWrittenReadAndDeleted() {
     String transaction = begin("{}");
     assertThat(api.put(transaction + "/kv-b64/AP8", "v").status()).isEqualTo(202);
     assertThat(api.get(transaction + "/kv-b64/AP8").body()).isEqualTo("v");

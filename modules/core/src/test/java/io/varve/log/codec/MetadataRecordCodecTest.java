@@ -131,7 +131,7 @@ final class MetadataRecordCodecTest {
         "04000000000000000501" + "ffffffff7f00", // more versions than fit
         "04000000000000000501" + "010000" // bytes behind it
       })
-  void damaged(String hex) {
+  void read_damagedRecord_reportsCorruption(String hex) {
     ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(hex));
     StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> LogRecordCodec.read(REVISION, bytes));
   }
@@ -147,7 +147,7 @@ final class MetadataRecordCodecTest {
 
   @ParameterizedTest(name = "seed={0}")
   @ValueSource(longs = {1, 2})
-  void damagedByteByByte(long seed) {
+  void read_randomDamage_givesAPlausibleRecordOrReportsCorruption(long seed) {
     Random random = new Random(seed);
     List<LogRecord> sound = List.copyOf(GOLDEN.values());
     for (int i = 0; i < 20_000; i++) {

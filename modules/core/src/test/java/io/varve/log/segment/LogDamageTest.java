@@ -182,7 +182,7 @@ final class LogDamageTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 4095, 4096, 9000})
-  void segmentThatIsCutShort(int bytes) {
+  void truncatedSegment_makesTheLogReadOnly(int bytes) {
     ModelDisk disk = synced();
     String name = segments(disk).get(1);
     disk.put(name, Arrays.copyOf(disk.bytes(name), bytes));

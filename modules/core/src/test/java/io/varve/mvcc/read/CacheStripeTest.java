@@ -102,7 +102,7 @@ final class CacheStripeTest {
   /** A cache may forget, but what it says must be what was put last. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
-  void randomPutsAndGets(int seed) {
+  void get_returnsTheLastPutOrNothing(int seed) {
     Random random = new Random(seed);
     CacheStripe small = new CacheStripe(1 << (8 + random.nextInt(5)), 2 + random.nextInt(6));
     int keys = 1 + random.nextInt(400);

@@ -177,7 +177,7 @@ final class TransactionRegistryRaceTest {
 
   @ParameterizedTest
   @EnumSource
-  void commitAgainstExpiry(Durability durability) throws Exception {
+  void commitAgainstExpiry_hasOneOutcome(Durability durability) throws Exception {
     start(durability);
     try (ExecutorService executor = Executors.newFixedThreadPool(4)) {
       for (int round = 0; round < ROUNDS; round++) {
@@ -205,7 +205,7 @@ final class TransactionRegistryRaceTest {
 
   @ParameterizedTest
   @EnumSource
-  void commitAgainstCommit(Durability durability) throws Exception {
+  void concurrentCommits_commitOnce(Durability durability) throws Exception {
     start(durability);
     try (ExecutorService executor = Executors.newFixedThreadPool(4)) {
       for (int round = 0; round < ROUNDS; round++) {
@@ -227,7 +227,7 @@ final class TransactionRegistryRaceTest {
 
   @ParameterizedTest
   @EnumSource
-  void callAgainstRollback(Durability durability) throws Exception {
+  void callAgainstRollback_succeedsOrIsRefused(Durability durability) throws Exception {
     start(durability);
     try (ExecutorService executor = Executors.newFixedThreadPool(4)) {
       for (int round = 0; round < ROUNDS; round++) {

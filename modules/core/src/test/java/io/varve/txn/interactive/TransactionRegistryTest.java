@@ -941,7 +941,7 @@ final class TransactionRegistryTest {
         "0123456789abcdef0123456789abcdef0",
         "../meta"
       })
-  void unknownId(String id) {
+  void unknownId_isNotFound(String id) {
     start(Durability.SYNC_ON_COMMIT);
 
     StoreFailure.expect(ErrorCode.TRANSACTION_NOT_FOUND, () -> registry.status(of(id)));
