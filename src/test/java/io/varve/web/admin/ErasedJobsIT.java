@@ -6,6 +6,7 @@ import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.test.web.server.LocalServerPort;
@@ -67,6 +68,32 @@ final class ErasedJobsIT {
         .asString()
         .contains("users/42/export")
         .doesNotContain("users/43/export");
+  }
+
+  @Test
+  void restore_toBeforeAnErasure_deliversItsJobsOnlyAfterARequeue() {
+    String queue = "{\"queue\":\"gone/export\"}";
+    List.of("gone/export", "gone/export", "kept/export").forEach(this::addJob);
+    var _ = post("/v1/queues/claim", queue);
+    var _ =
+        post("/v1/queues/add", "{\"queue\":\"gone/export\",\"value\":\"j\",\"delay\":\"PT1H\"}");
+    String before = checkpoint();
+    assertThat(erase("gone/", true)).isEmpty();
+
+    var _ = restore(before);
+
+    assertThat(claimAll("gone/export")).isEmpty();
+    assertThat(claimAll("kept/export")).hasSize(1);
+    JsonNode status = new Api(port).get("/v1/queues?name=gone/export").json();
+    assertThat(Stream.of("ready", "running", "delayed", "dead"))
+        .map(state -> status.findValue(state).asInt())
+        .containsExactly(0, 0, 0, 3);
+    var _ = post("/v1/queues/requeue-all", queue);
+    assertThat(claimAll("gone/export")).hasSize(3);
+  }
+
+  private JsonNode claimAll(String queue) {
+    return post("/v1/queues/claim", "{\"queue\":\"%s\",\"limit\":9}".formatted(queue)).path("jobs");
   }
 
   @Test

@@ -223,6 +223,8 @@ final class EraserTest {
                   .map(name -> now.history(Key.of("secrets/" + name), 9).size()))
           .containsExactly(0, 2, 0);
     }
+    assertThat(source.warnings)
+        .anyMatch(warning -> warning.contains("never had their values: secrets/own. "));
   }
 
   @Test

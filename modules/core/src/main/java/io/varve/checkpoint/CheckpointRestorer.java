@@ -166,7 +166,7 @@ final class CheckpointRestorer {
           RestorePreparer.prepare(
               copy, revision, staged.time(), clock.instant(), newId, above, replacedLog());
       hasErasures = adoptErasures(new ErasureLedger(copy), warnings);
-      warnOfErasedJobs(copy, warnings);
+      deadLetterErasedJobs(copy, warnings);
     }
     if (hasErasures) {
       Path scratch = staging.resolve("scratch");
@@ -184,15 +184,16 @@ final class CheckpointRestorer {
     return new RestoredCheckpoint(staged.id(), newId, revision, ceiling, warnings);
   }
 
-  private static void warnOfErasedJobs(StorageService copy, List<String> warnings) {
+  private void deadLetterErasedJobs(StorageService copy, List<String> warnings) {
     var queues = new WarningNames();
-    new RestoredJobs(new CoordinationTable(copy, () -> true))
-        .queuesWithPossiblyErasedJobs(new ErasureLedger(copy).listLost())
+    new RestoredJobs(new CoordinationTable(copy, () -> true), clock.millis())
+        .deadLetterPossiblyErased(new ErasureLedger(copy).listLost())
         .forEach(queues::add);
     queues.warn(
         warnings,
-        "These queues may have jobs that were erased: %s. Check them before their workers start; to"
-            + " remove all jobs of a queue, run varve erase NAME --all.");
+        "These queues may have jobs that were erased: %s. Those jobs are now dead letters. To"
+            + " erase all jobs of a queue, run varve erase NAME --all. To deliver its dead letters,"
+            + " run varve queue requeue NAME --all.");
   }
 
   /** Copies the erasures of the replaced store. Returns whether any erasures are known now. */

@@ -41,6 +41,7 @@ public final class ErasureReplay {
   private final List<Write> deletes = new ArrayList<>();
   private final WarningNames absent = new WarningNames();
   private final WarningNames doubtful = new WarningNames();
+  private final WarningNames unseen = new WarningNames();
   private final WarningNames bystanders = new WarningNames();
   private final WarningNames tags = new WarningNames();
   private long lastAssigned;
@@ -113,6 +114,10 @@ public final class ErasureReplay {
     doubtful.warn(
         warnings,
         "These keys may have a value that was erased: %s. Check them, and run varve erase again.");
+    unseen.warn(
+        warnings,
+        "These keys lie in an erased range, but stay, because the erasing store never had their"
+            + " values: %s. If they must go too, run varve erase again.");
     bystanders.warn(
         warnings, "These keys may have lost old versions that no erasure had removed: %s.");
     tags.warn(warnings, "These tags refuse the erased keys: %s.");
@@ -121,9 +126,14 @@ public final class ErasureReplay {
 
   /** Returns whether the erasure has removed a version. */
   private boolean judge(ErasureLedger.Known erasure, VersionWalk.Version version) {
-    if (version.isDelete()
-        || !erasure.follows(version.revision())
-        || new ErasureLedger(storage).wasSpared(erasure, version)) {
+    if (version.isDelete() || version.revision() > erasure.upTo()) {
+      return false;
+    }
+    if (!erasure.follows(version.revision())) {
+      unseen.add(version.key());
+      return false;
+    }
+    if (new ErasureLedger(storage).wasSpared(erasure, version)) {
       return false;
     }
     if (!erasure.knowsSpared() && !erasure.follows(version.successor())) {

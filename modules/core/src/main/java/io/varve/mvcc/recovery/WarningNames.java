@@ -1,7 +1,8 @@
 package io.varve.mvcc.recovery;
 
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.StringJoiner;
+import java.util.Set;
 
 /**
  * Collects the keys, tags or queues that a warning of a restore names. Keeps the first 100 names,
@@ -10,22 +11,27 @@ import java.util.StringJoiner;
 public final class WarningNames {
   private static final int MAX_NAMES = 100;
 
-  private final StringJoiner first = new StringJoiner(", ");
-  private long count;
+  private final Set<String> first = new LinkedHashSet<>();
+  private String last = "";
+  private long more;
 
-  /** Adds the text of {@code name}. */
+  /** Adds the text of {@code name}, unless it is among the first names or repeats the last one. */
   public void add(Object name) {
-    if (count++ < MAX_NAMES) {
-      first.add(name.toString());
+    String text = name.toString();
+    if (first.size() < MAX_NAMES) {
+      first.add(text);
+    } else if (!first.contains(text) && !text.equals(last)) {
+      more++;
     }
+    last = text;
   }
 
   /** Adds {@code sentence}, with the names in place of {@code %s}, unless there are no names. */
   public void warn(List<String> warnings, String sentence) {
-    if (count > 0) {
+    if (!first.isEmpty()) {
       warnings.add(
           sentence.formatted(
-              first + (count > MAX_NAMES ? " and " + (count - MAX_NAMES) + " more" : "")));
+              String.join(", ", first) + (more > 0 ? " and " + more + " more" : "")));
     }
   }
 }

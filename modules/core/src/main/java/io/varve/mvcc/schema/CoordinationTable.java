@@ -10,10 +10,13 @@ import io.varve.model.Revision;
 import io.varve.model.Value;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedRowWriter;
+import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -148,6 +151,23 @@ public final class CoordinationTable {
       }
     }
     return deletedBytes;
+  }
+
+  /**
+   * Changes the stored rows atomically, without a commit. Only for a restored copy that is not open
+   * yet. The rows must have different keys.
+   */
+  public void ingest(List<Write> rows) {
+    try (SstIngestion current = storage.ingest(ColumnFamily.CURRENT)) {
+      for (Write row : rows.stream().sorted(Comparator.comparing(Write::key)).toList()) {
+        if (row.value() == null) {
+          current.delete(storedKey(row.key()));
+        } else {
+          current.put(storedKey(row.key()), VersionValueCodec.encode(row.value()));
+        }
+      }
+      current.commit();
+    }
   }
 
   /** Drops the rows up to {@code revision} from the heap, after their ingestion. */

@@ -120,6 +120,20 @@ final class JobRows {
     }
   }
 
+  /** Makes a dead letter of a job of a store that is not open, and so has no state in the heap. */
+  static void deadLetterInClosedStore(Draft draft, Job job, String error) {
+    draft.delete(job.key());
+    count(draft, job, -1);
+    if (job.state() == JobState.DELAYED) {
+      draft.delete(RowKeys.timer(job));
+    } else if (job.state() == JobState.RUNNING) {
+      draft.delete(RowKeys.claim(job.queue(), job.id()));
+    }
+    Job dead = job.with(JobState.DEAD, draft.timeMs(), job.attempts().plusFailure(error));
+    draft.put(dead.key(), dead.encode());
+    count(draft, dead, 1);
+  }
+
   private Job replace(Draft draft, Job job, Job next) {
     leave(draft, job);
     enter(draft, next);

@@ -2,46 +2,74 @@ package io.varve.txn.coordination;
 
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.Value;
 import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.ErasureLedger;
-import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Examines the jobs of a restored store before that store is opened. Used by one thread. */
+/**
+ * Keeps erased jobs from the workers of a restored store, before that store is opened. Jobs have no
+ * versions, so the ledger cannot tell an erased job from a job that the erasure has spared. Both
+ * become dead letters, which are neither delivered nor lost. Used by one thread.
+ */
 public final class RestoredJobs {
-  private final CoordinationTable table;
+  private static final int JOBS_PER_INGESTION = 10_000;
+  private static final String REASON =
+      "A restore has brought this job back, and it may have been erased.";
 
-  /** Examines the rows of the restored store in {@code table}. */
-  public RestoredJobs(CoordinationTable table) {
+  private final CoordinationTable table;
+  private final long timeMs;
+
+  /** Works on the rows of the restored store in {@code table}, at {@code timeMs} since 1970. */
+  public RestoredJobs(CoordinationTable table, long timeMs) {
     this.table = table;
+    this.timeMs = timeMs;
   }
 
   /**
-   * Returns the names of the queues with a job that an erasure after the restored moment may have
-   * removed. Jobs have no versions, so the ledger cannot tell such a job from a job that the
-   * erasure has spared.
+   * Makes a dead letter of each job that an erasure after the restored moment may have removed.
+   * Returns the names of the queues with such jobs.
    */
-  public SortedSet<String> queuesWithPossiblyErasedJobs(List<ErasureLedger.Known> later) {
+  public SortedSet<String> deadLetterPossiblyErased(List<ErasureLedger.Known> later) {
     SortedSet<String> names = new TreeSet<>();
     for (ErasureLedger.Known erasure : later) {
       KeyRange queues = RowKeys.named(RowKeys.QUEUES, erasure.range());
       for (Key row : table.scan(queues, Integer.MAX_VALUE).keySet()) {
         ResourceName queue = RowKeys.nameOf(row);
-        if (hasJobFromBefore(erasure, queue)) {
-          names.add(queue.text());
+        for (JobState state : JobState.values()) {
+          if (deadLetter(erasure, queue, state)) {
+            names.add(queue.text());
+          }
         }
       }
     }
     return names;
   }
 
-  /** Reads only the first job in each state, because that job is the oldest. */
-  private boolean hasJobFromBefore(ErasureLedger.Known erasure, ResourceName queue) {
-    return Arrays.stream(JobState.values())
-        .map(state -> KeyRange.prefix(RowKeys.jobs(state, queue)))
-        .flatMap(jobs -> table.scan(jobs, 1).keySet().stream())
-        .anyMatch(job -> erasure.follows(RowKeys.idOf(job).revision()));
+  /** Returns whether the queue had a job in this state that the erasure may have removed. */
+  private boolean deadLetter(ErasureLedger.Known erasure, ResourceName queue, JobState state) {
+    boolean hasFound = false;
+    KeyRange rest = KeyRange.prefix(RowKeys.jobs(state, queue));
+    while (true) {
+      NavigableMap<Key, Value> page = table.scan(rest, JOBS_PER_INGESTION);
+      if (page.isEmpty()) {
+        return hasFound;
+      }
+      List<Job> doubtful =
+          page.entrySet().stream()
+              .map(row -> Job.decode(state, row.getKey(), row.getValue()))
+              .filter(job -> erasure.follows(job.id().revision()))
+              .toList();
+      hasFound |= !doubtful.isEmpty();
+      if (state != JobState.DEAD && !doubtful.isEmpty()) {
+        var draft = new Draft(table, timeMs, 0);
+        doubtful.forEach(job -> JobRows.deadLetterInClosedStore(draft, job, REASON));
+        table.ingest(draft.rows());
+      }
+      rest = rest.after(page.lastKey(), false);
+    }
   }
 }
