@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -19,15 +20,52 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Stores objects as files below a directory, which is created by the first write. */
-record DirectoryObjectStore(Path root) implements ObjectStore {
+/**
+ * Stores objects as files below a directory, which is created by the first write. The directory
+ * must stay on the file system on which it was first used, because the backup would otherwise
+ * continue on the local disk after an unmount. Thread-safe.
+ */
+final class DirectoryObjectStore implements ObjectStore {
   /** The directory in which files are written before they get their names. */
   private static final String UNFINISHED = ".tmp";
 
   /** An unfinished file that is this much older than a new file was left by a crash. */
   private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
+
+  private final Path root;
+
+  /** The device and type of the file system, which a new mount of the same volume keeps. */
+  private final AtomicReference<@Nullable String> fileSystem = new AtomicReference<>();
+
+  DirectoryObjectStore(Path root) {
+    this.root = root;
+  }
+
+  private void requireSameFileSystem() {
+    Path existing = root.toAbsolutePath();
+    while (!Files.exists(existing) && existing.getParent() != null) {
+      existing = existing.getParent();
+    }
+    String now;
+    try {
+      FileStore volume = Files.getFileStore(existing);
+      now = volume.name() + " (" + volume.type() + ")";
+    } catch (IOException e) {
+      throw unavailable(e);
+    }
+    String first = fileSystem.compareAndExchange(null, now);
+    if (first != null && !first.equals(now)) {
+      throw BackupErrors.unavailable(
+          "file:" + root,
+          ("The directory was on the file system %s, and is now on %s. Mount it again, or restart"
+                  + " the server to accept the change.")
+              .formatted(first, now));
+    }
+  }
 
   @Override
   public List<String> directories() {
@@ -59,6 +97,7 @@ record DirectoryObjectStore(Path root) implements ObjectStore {
   }
 
   private List<Path> entries(Path directory) {
+    requireSameFileSystem();
     try (Stream<Path> entries = Files.list(directory)) {
       return entries.toList();
     } catch (NoSuchFileException _) {
@@ -83,6 +122,7 @@ record DirectoryObjectStore(Path root) implements ObjectStore {
   }
 
   private void store(String path, Content content, boolean replaces) {
+    requireSameFileSystem();
     Path target = root.resolve(path);
     Path directory = Objects.requireNonNull(target.getParent());
     try {
@@ -144,6 +184,7 @@ record DirectoryObjectStore(Path root) implements ObjectStore {
     try (InputStream content = Files.newInputStream(root.resolve(path))) {
       return reader.read(content);
     } catch (NoSuchFileException _) {
+      requireSameFileSystem();
       throw BackupErrors.damaged(path, "is missing");
     } catch (IOException e) {
       throw unavailable(e);

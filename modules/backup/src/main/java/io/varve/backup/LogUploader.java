@@ -128,6 +128,12 @@ final class LogUploader {
   }
 
   private void use(BackupCatalog now) {
+    if (!catalog.checkpoints().isEmpty() && now.checkpoints().isEmpty()) {
+      log.warn(
+          "All checkpoints of store {} have disappeared from the backup, so no earlier moment can"
+              + " be restored. The backup begins anew. Find out what has deleted its objects.",
+          storeId);
+    }
     catalog = now;
     LogObject tail = now.tail();
     // The records of the last object stay too, so that a later start or leader can compare them.

@@ -41,6 +41,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -532,8 +534,32 @@ final class ContinuousBackupTest {
     source.upload();
     FileUtils.deleteDirectory(source.bucket.toFile());
 
-    source.upload();
+    try (var output = new LogLines(LogUploader.class)) {
+      source.upload();
+      assertThat(output.text()).contains(source.store().storeId() + " have disappeared");
+    }
 
+    assertNewestIsRestored();
+  }
+
+  /** A link to another file system stands for the mount point that an unmount uncovers. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void unmountedDirectory_failsTheBackupUntilItIsMountedAgain() throws IOException {
+    source.start();
+    var _ = source.put("a", "1");
+    source.upload();
+    Path volume = Files.move(source.bucket, source.bucket.resolveSibling("volume"));
+    Files.createSymbolicLink(source.bucket, Path.of("/proc/sys"));
+    var _ = source.put("a", "2");
+
+    assertThat(source.backup().uploadLog()).isFalse();
+    assertThat(source.backup().error()).contains("is now on proc (proc). Mount it again");
+
+    Files.delete(source.bucket);
+    Files.move(volume, source.bucket);
+    source.upload();
+    assertThat(source.backup().error()).isNull();
     assertNewestIsRestored();
   }
 
