@@ -63,7 +63,7 @@ final class EraseCommands {
               description = "How long to wait for the nodes (default: ${DEFAULT-VALUE}).")
           Duration wait)
       throws InterruptedException {
-    VarveKey key = named.key(context);
+    VarveKey key = named.name(context);
     VarveKey prefix = named.prefix();
     if (key == null && prefix == null) {
       throw new CommandException(ExitCode.USAGE, "Specify KEY or --prefix.");

@@ -40,9 +40,7 @@ final class KeyOrPrefix {
    * keys that begin with the argument.
    */
   @Nullable VarveKey key(CommandContext context) {
-    if (key != null && prefix != null) {
-      throw new CommandException(ExitCode.USAGE, "Specify either KEY or --prefix, not both.");
-    }
+    requireOnlyOne();
     if (key != null && !isChecked && isOnlyPrefix(context.client(), key)) {
       String shown = KeyEscaping.writeLine(key.bytes());
       throw new CommandException(
@@ -52,6 +50,21 @@ final class KeyOrPrefix {
     }
     isChecked = true;
     return key;
+  }
+
+  /**
+   * Like {@link #key}, for a name that the history need not have, such as that of a queue or of a
+   * pruned key. Only an argument that ends with a slash can be taken for a prefix.
+   */
+  @Nullable VarveKey name(CommandContext context) {
+    requireOnlyOne();
+    return key != null && key.toString().endsWith("/") ? key(context) : key;
+  }
+
+  private void requireOnlyOne() {
+    if (key != null && prefix != null) {
+      throw new CommandException(ExitCode.USAGE, "Specify either KEY or --prefix, not both.");
+    }
   }
 
   private static boolean isOnlyPrefix(VarveClient client, VarveKey key) {

@@ -75,7 +75,9 @@ final class TransferCommands {
           @Nullable String target,
       @Option(
               names = "--force",
-              description = "Replace the files of a directory that is not empty.")
+              description =
+                  "Replace the files of a directory, and delete those that have no key. Replace a"
+                      + " file even with an empty export.")
           boolean force,
       @Option(
               names = "--prefix",
@@ -98,7 +100,7 @@ final class TransferCommands {
           RangeCommands.entries(context.client(), asOf, bounds.scan(prefix)),
           force);
     } else {
-      exportFile(context, asOf, file, bounds.scan(prefix), chosen);
+      exportFile(context, asOf, file, bounds.scan(prefix), chosen, force);
     }
   }
 
@@ -107,7 +109,8 @@ final class TransferCommands {
       AsOfOptions asOf,
       @Nullable Path file,
       VarveScan scan,
-      @Nullable EntryFormat chosen)
+      @Nullable EntryFormat chosen,
+      boolean isForced)
       throws IOException {
     if (chosen == null && file != null && !file.toString().matches(".*\\.(ndjson|csv)(\\.gz)?")) {
       throw new CommandException(
@@ -128,7 +131,7 @@ final class TransferCommands {
           var _ = write(found.iterator(), format, pipe, context.shell());
         }
       } else {
-        long entries = replace(file, found.iterator(), format, context.shell());
+        long entries = replace(file, found.iterator(), format, context.shell(), isForced);
         context.printer().one(CommandOutput.of(CommandOutput.object().put(ENTRIES, entries)));
       }
     }
@@ -140,7 +143,11 @@ final class TransferCommands {
    * leaves an existing file intact.
    */
   private static long replace(
-      Path file, Iterator<VarveEntry> entries, EntryFormat format, ShellEnvironment shell)
+      Path file,
+      Iterator<VarveEntry> entries,
+      EntryFormat format,
+      ShellEnvironment shell,
+      boolean isForced)
       throws IOException {
     // Only its owner may read a temporary file.
     Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
@@ -151,11 +158,21 @@ final class TransferCommands {
       try (OutputStream out = create(part, isCompressed(file))) {
         written = write(entries, format, out, shell);
       }
+      if (written == 0 && !isForced && hasOtherContent(file, part)) {
+        throw new CommandException(
+            ExitCode.NOT_FOUND,
+            "The range has no keys, so %s was left alone. Check the spelling, or add --force."
+                .formatted(file));
+      }
       DurableRename.replace(part, file);
       return written;
     } finally {
       Files.deleteIfExists(part);
     }
+  }
+
+  private static boolean hasOtherContent(Path file, Path other) throws IOException {
+    return Files.exists(file) && Files.size(file) > 0 && Files.mismatch(file, other) >= 0;
   }
 
   private static OutputStream create(Path file, boolean isCompressed) throws IOException {

@@ -84,6 +84,21 @@ public record Plan(long revision, List<KeyDifference> differences) {
         .toList();
   }
 
+  /**
+   * Returns the version that gave a key its state before a revision, or null. A change that has
+   * taken itself back is skipped together with its revert.
+   */
+  private static @Nullable KeyVersion origin(VarveClient client, VarveKey key, long before) {
+    List<KeyVersion> versions = client.history(key, 1, before).versions();
+    if (versions.isEmpty()) {
+      return null;
+    }
+    KeyVersion last = versions.getFirst();
+    Optional<Long> reverted =
+        Rollout.revertedBy(last.message()).filter(revision -> revision < last.revision());
+    return reverted.isPresent() ? origin(client, key, reverted.get()) : last;
+  }
+
   /** Shows each difference, and who has last written its key if {@code apply} has not. */
   public CommandOutput show(VarveClient client, Secrets secrets) {
     ObjectNode json = CommandOutput.object().put("plannedAt", revision);
@@ -93,22 +108,21 @@ public record Plan(long revision, List<KeyDifference> differences) {
       CommandOutput shown = secrets.difference(difference);
       listed.add(shown.json());
       text.add(shown.pretty().get());
-      for (KeyVersion last : client.history(difference.key(), 1, revision + 1).versions()) {
-        if (last.message() == null || !last.message().startsWith(MARK)) {
-          ((ObjectNode) shown.json())
-              .putObject("changedOutsideApply")
-              .put("revision", last.revision())
-              .put("time", last.time().toString())
-              .put("author", last.author())
-              .put("message", last.message());
-          text.add(
-              "  ! changed outside apply: %s, revision %s, %s%s"
-                  .formatted(
-                      Objects.requireNonNullElse(last.author(), "anonymous"),
-                      last.revision(),
-                      last.time(),
-                      last.message() == null ? "" : ": " + last.message()));
-        }
+      KeyVersion last = origin(client, difference.key(), revision + 1);
+      if (last != null && (last.message() == null || !last.message().startsWith(MARK))) {
+        ((ObjectNode) shown.json())
+            .putObject("changedOutsideApply")
+            .put("revision", last.revision())
+            .put("time", last.time().toString())
+            .put("author", last.author())
+            .put("message", last.message());
+        text.add(
+            "  ! changed outside apply: %s, revision %s, %s%s"
+                .formatted(
+                    Objects.requireNonNullElse(last.author(), "anonymous"),
+                    last.revision(),
+                    last.time(),
+                    last.message() == null ? "" : ": " + last.message()));
       }
     }
     long added = differences.stream().filter(each -> each.before() == null).count();

@@ -27,11 +27,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -46,6 +50,8 @@ public final class Rollout {
 
   private static final Duration MAX_WAIT_FOR_REVERT = Duration.ofSeconds(15);
   private static final int MAX_MESSAGE_BYTES = 256;
+  private static final Pattern REVERT_MESSAGE =
+      Pattern.compile("Revert revision ([1-9]\\d{0,17}): ");
 
   private final VarveClient client;
   private final VarveScan scope;
@@ -100,7 +106,9 @@ public final class Rollout {
       if (verdict == ExitCode.OK) {
         farewell.set("");
         verdict = options.check() ? accept(change.revision, tagged) : verdict;
-      } else if (verdict == ExitCode.CONFLICT && options.reverts && change.isNew) {
+      } else if (verdict == ExitCode.CONFLICT && !change.isNew) {
+        tellOfEarlierChange(change.revision);
+      } else if (verdict == ExitCode.CONFLICT && options.reverts) {
         revert(change.revision);
       }
       String text = (change.isNew ? "revision: " + change.revision + "\n" : "") + story;
@@ -301,6 +309,30 @@ public final class Rollout {
       story.add("moved the tag " + options.movedTag);
     }
     return ExitCode.OK;
+  }
+
+  /**
+   * The rejected state is from an earlier commit, such as that of a run without an answer. That
+   * commit may also be an old and good release, so only the user can decide to revert it.
+   */
+  private void tellOfEarlierChange(long present) {
+    if (options.reverts) {
+      story.add("NOT reverted, because this run has changed nothing");
+    }
+    long last = lastChange(scope, present);
+    if (last > 0) {
+      farewell.set(
+          "The rejected state is from revision %s, and stays. To undo it: varve revert --commit %1$s%s"
+              .formatted(last, connection));
+    }
+  }
+
+  /** Returns the revision that a rollout has reverted in a commit with this message, if any. */
+  static Optional<Long> revertedBy(@Nullable String message) {
+    return Optional.ofNullable(message)
+        .map(REVERT_MESSAGE::matcher)
+        .filter(Matcher::lookingAt)
+        .map(found -> Long.valueOf(found.group(1)));
   }
 
   private void revert(long revision) throws InterruptedException {
