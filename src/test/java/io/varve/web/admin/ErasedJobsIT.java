@@ -88,7 +88,10 @@ final class ErasedJobsIT {
     assertThat(Stream.of("ready", "running", "delayed", "dead"))
         .map(state -> status.findValue(state).asInt())
         .containsExactly(0, 0, 0, 3);
+    assertThat(new Api(port).get("/v1/queues/jobs?queue=gone/export&dead=true").body())
+        .containsOnlyOnce("It was delayed until");
     var _ = post("/v1/queues/requeue-all", queue);
+    assertThat(restore(checkpoint())).noneMatch(warning -> warning.contains("gone/export"));
     assertThat(claimAll("gone/export")).hasSize(3);
   }
 

@@ -38,7 +38,10 @@ final class DirectoryObjectStore implements ObjectStore {
 
   private final Path root;
 
-  /** The device and type of the file system, which a new mount of the same volume keeps. */
+  /**
+   * The device's name and the type of the file system. A device's number changes with each mount of
+   * NFS.
+   */
   private final AtomicReference<@Nullable String> fileSystem = new AtomicReference<>();
 
   DirectoryObjectStore(Path root) {

@@ -1,5 +1,7 @@
 package io.varve.checkpoint;
 
+import static java.util.function.Predicate.not;
+
 import io.varve.model.LimitErrors;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -165,8 +168,12 @@ final class CheckpointRestorer {
       ceiling =
           RestorePreparer.prepare(
               copy, revision, staged.time(), clock.instant(), newId, above, replacedLog());
-      hasErasures = adoptErasures(new ErasureLedger(copy), warnings);
-      deadLetterErasedJobs(copy, warnings);
+      var ledger = new ErasureLedger(copy);
+      // An earlier restore has dealt with the jobs of these erasures.
+      Set<ErasureLedger.Known> settled = Set.copyOf(ledger.listLost());
+      hasErasures = adoptErasures(ledger, warnings);
+      deadLetterErasedJobs(
+          copy, ledger.listLost().stream().filter(not(settled::contains)).toList(), warnings);
     }
     if (hasErasures) {
       Path scratch = staging.resolve("scratch");
@@ -184,16 +191,17 @@ final class CheckpointRestorer {
     return new RestoredCheckpoint(staged.id(), newId, revision, ceiling, warnings);
   }
 
-  private void deadLetterErasedJobs(StorageService copy, List<String> warnings) {
+  private void deadLetterErasedJobs(
+      StorageService copy, List<ErasureLedger.Known> erasures, List<String> warnings) {
     var queues = new WarningNames();
     new RestoredJobs(new CoordinationTable(copy, () -> true), clock.millis())
-        .deadLetterPossiblyErased(new ErasureLedger(copy).listLost())
+        .deadLetterPossiblyErased(erasures)
         .forEach(queues::add);
     queues.warn(
         warnings,
         "These queues may have jobs that were erased: %s. Those jobs are now dead letters. To"
-            + " erase all jobs of a queue, run varve erase NAME --all. To deliver its dead letters,"
-            + " run varve queue requeue NAME --all.");
+            + " erase all jobs of a queue, run varve erase NAME --all. To deliver a job at"
+            + " once, run varve queue requeue NAME ID.");
   }
 
   /** Copies the erasures of the replaced store. Returns whether any erasures are known now. */

@@ -130,7 +130,9 @@ public final class ErasureReplay {
       return false;
     }
     if (!erasure.follows(version.revision())) {
-      unseen.add(version.key());
+      if (version.isNewest()) {
+        unseen.add(version.key());
+      }
       return false;
     }
     if (new ErasureLedger(storage).wasSpared(erasure, version)) {

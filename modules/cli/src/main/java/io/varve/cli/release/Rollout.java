@@ -107,7 +107,7 @@ public final class Rollout {
         farewell.set("");
         verdict = options.check() ? accept(change.revision, tagged) : verdict;
       } else if (verdict == ExitCode.CONFLICT && !change.isNew) {
-        tellOfEarlierChange(change.revision);
+        tellOfEarlierChange();
       } else if (verdict == ExitCode.CONFLICT && options.reverts) {
         revert(change.revision);
       }
@@ -315,16 +315,14 @@ public final class Rollout {
    * The rejected state is from an earlier commit, such as that of a run without an answer. That
    * commit may also be an old and good release, so only the user can decide to revert it.
    */
-  private void tellOfEarlierChange(long present) {
+  private void tellOfEarlierChange() {
     if (options.reverts) {
       story.add("NOT reverted, because this run has changed nothing");
     }
-    long last = lastChange(scope, present);
-    if (last > 0) {
-      farewell.set(
-          "The rejected state is from revision %s, and stays. To undo it: varve revert --commit %1$s%s"
-              .formatted(last, connection));
-    }
+    farewell.set(
+        "The rejected state is from an earlier commit, and stays. Find its revision with varve log,"
+            + " and undo it with: varve revert --commit REVISION"
+            + connection);
   }
 
   /** Returns the revision that a rollout has reverted in a commit with this message, if any. */

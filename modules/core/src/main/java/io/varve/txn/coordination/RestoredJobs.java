@@ -5,6 +5,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.Value;
 import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.ErasureLedger;
+import java.time.Instant;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.SortedSet;
@@ -66,10 +67,17 @@ public final class RestoredJobs {
       hasFound |= !doubtful.isEmpty();
       if (state != JobState.DEAD && !doubtful.isEmpty()) {
         var draft = new Draft(table, timeMs, 0);
-        doubtful.forEach(job -> JobRows.deadLetterInClosedStore(draft, job, REASON));
+        doubtful.forEach(job -> JobRows.deadLetterInClosedStore(draft, job, reason(job)));
         table.ingest(draft.rows());
       }
       rest = rest.after(page.lastKey(), false);
     }
+  }
+
+  /** A dead letter has no due time, so the reason keeps it. */
+  private static String reason(Job job) {
+    return job.state() == JobState.DELAYED
+        ? REASON + " It was delayed until " + Instant.ofEpochMilli(job.timeMs()) + "."
+        : REASON;
   }
 }
