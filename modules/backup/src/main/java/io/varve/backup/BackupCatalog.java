@@ -8,6 +8,7 @@ import io.varve.mvcc.schema.LostRevisionTable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,6 +32,9 @@ public final class BackupCatalog {
    * clock.
    */
   static final String CLOCK_ERRORS = "clock-errors";
+
+  /** The directory with an empty object for each erasure in the log. */
+  static final String ERASURES = "erasures";
 
   private final StoreId storeId;
   private final List<BackupCheckpoint> checkpoints;
@@ -233,6 +237,12 @@ public final class BackupCatalog {
     return ObjectNames.parse(objects.list(storeId + "/" + CLOCK_ERRORS, "").keySet(), 2)
         .map(name -> new ClockError(name[0], name[1]))
         .toList();
+  }
+
+  /** Reads the revision of the last erasure, if that erasure came after {@code revision}. */
+  OptionalLong readLastErasureAfter(long revision, ObjectStore objects) {
+    var names = objects.list(storeId + "/" + ERASURES, ObjectNames.format(revision)).keySet();
+    return ObjectNames.parse(names, 1).mapToLong(name -> name[0]).max();
   }
 
   /** Returns the breaks in the log after {@code revision} that no writer has recorded as gaps. */

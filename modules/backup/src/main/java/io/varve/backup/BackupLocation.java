@@ -131,6 +131,16 @@ public final class BackupLocation {
     return new EncryptedObjectStore(connections.connect(false), encryption);
   }
 
+  /** Connects as a server's own backup does; see {@link MountCheckingObjectStore}. */
+  EncryptedObjectStore connectCheckingMount(Path lastDirectoryFile) {
+    ObjectStore objects = connections.connect(false);
+    if (url.startsWith("file:")) {
+      Path root = Path.of(url.substring("file:".length()));
+      objects = new MountCheckingObjectStore(objects, root, lastDirectoryFile);
+    }
+    return new EncryptedObjectStore(objects, encryption);
+  }
+
   ObjectStore connectPatiently() {
     return new EncryptedObjectStore(connections.connect(true), encryption);
   }

@@ -91,8 +91,25 @@ record BackupRestore(
           new Revision(revision),
           ceiling,
           completeUpTo(range, revision),
-          warnings);
+          warnings,
+          laterErasures(objects, all, revision));
     }
+  }
+
+  /** The other stores count too, because one of them may have replaced the restored store. */
+  private List<LaterErasure> laterErasures(
+      ObjectStore objects, List<BackupCatalog> all, long revision) {
+    List<LaterErasure> found = new ArrayList<>();
+    for (BackupCatalog store : all.reversed()) {
+      RestoreSource newest =
+          location
+              .ofStore(store.storeId())
+              .at(new RestoreTarget.Newest(), keepFreeBytes, engine, clock);
+      store
+          .readLastErasureAfter(revision, objects)
+          .ifPresent(last -> found.add(new LaterErasure(last, newest)));
+    }
+    return found;
   }
 
   private static void warnOfOlderState(

@@ -1,5 +1,6 @@
 package io.varve.backup;
 
+import io.varve.checkpoint.CheckpointSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -12,4 +13,9 @@ import java.time.Duration;
  * @param uploadDirectory holds a checkpoint during its upload; on the disk of the store
  */
 public record BackupSettings(
-    BackupLocation location, Duration interval, Duration keepAge, Path uploadDirectory) {}
+    BackupLocation location, Duration interval, Duration keepAge, Path uploadDirectory) {
+  /** The file, beside {@code uploadDirectory}, that names the directory of the last backup. */
+  Path lastDirectoryFile() {
+    return uploadDirectory.resolveSibling(CheckpointSettings.BACKUP_DIRECTORY);
+  }
+}

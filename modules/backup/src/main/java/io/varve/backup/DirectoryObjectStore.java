@@ -7,7 +7,6 @@ import java.io.OutputStream;
 import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -20,15 +19,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Stores objects as files below a directory, which is created by the first write. The directory
- * must stay on the file system on which it was first used, because the backup would otherwise
- * continue on the local disk after an unmount. Thread-safe.
- */
+/** Stores objects as files below a directory, which is created by the first write. Thread-safe. */
 final class DirectoryObjectStore implements ObjectStore {
   /** The directory in which files are written before they get their names. */
   private static final String UNFINISHED = ".tmp";
@@ -38,36 +31,8 @@ final class DirectoryObjectStore implements ObjectStore {
 
   private final Path root;
 
-  /**
-   * The device's name and the type of the file system. A device's number changes with each mount of
-   * NFS.
-   */
-  private final AtomicReference<@Nullable String> fileSystem = new AtomicReference<>();
-
   DirectoryObjectStore(Path root) {
     this.root = root;
-  }
-
-  private void requireSameFileSystem() {
-    Path existing = root.toAbsolutePath();
-    while (!Files.exists(existing) && existing.getParent() != null) {
-      existing = existing.getParent();
-    }
-    String now;
-    try {
-      FileStore volume = Files.getFileStore(existing);
-      now = volume.name() + " (" + volume.type() + ")";
-    } catch (IOException e) {
-      throw unavailable(e);
-    }
-    String first = fileSystem.compareAndExchange(null, now);
-    if (first != null && !first.equals(now)) {
-      throw BackupErrors.unavailable(
-          "file:" + root,
-          ("The directory was on the file system %s, and is now on %s. Mount it again, or restart"
-                  + " the server to accept the change.")
-              .formatted(first, now));
-    }
   }
 
   @Override
@@ -100,7 +65,6 @@ final class DirectoryObjectStore implements ObjectStore {
   }
 
   private List<Path> entries(Path directory) {
-    requireSameFileSystem();
     try (Stream<Path> entries = Files.list(directory)) {
       return entries.toList();
     } catch (NoSuchFileException _) {
@@ -125,7 +89,6 @@ final class DirectoryObjectStore implements ObjectStore {
   }
 
   private void store(String path, Content content, boolean replaces) {
-    requireSameFileSystem();
     Path target = root.resolve(path);
     Path directory = Objects.requireNonNull(target.getParent());
     try {
@@ -153,6 +116,15 @@ final class DirectoryObjectStore implements ObjectStore {
       source.transferTo(target);
     }
     sync(file);
+  }
+
+  /** Creates an empty directory at the top, durably. */
+  void createDirectory(String name) {
+    try {
+      createDirectory(root.resolve(name).toAbsolutePath());
+    } catch (IOException e) {
+      throw unavailable(e);
+    }
   }
 
   private static void createDirectory(Path directory) throws IOException {
@@ -187,7 +159,6 @@ final class DirectoryObjectStore implements ObjectStore {
     try (InputStream content = Files.newInputStream(root.resolve(path))) {
       return reader.read(content);
     } catch (NoSuchFileException _) {
-      requireSameFileSystem();
       throw BackupErrors.damaged(path, "is missing");
     } catch (IOException e) {
       throw unavailable(e);

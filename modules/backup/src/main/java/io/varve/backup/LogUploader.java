@@ -446,6 +446,10 @@ final class LogUploader {
 
   @GuardedBy("this")
   private void create(LogObject object, LogExport source, List<LogRecord> records) {
+    // The marks go first, because nothing would repeat them once the object exists.
+    records.stream()
+        .filter(LogRecord.ErasureOrder.class::isInstance)
+        .forEach(order -> mark(BackupCatalog.ERASURES, order.revision()));
     byte[] content = object.encode(storeId, source.formatVersion(), records);
     objects.create(object.path(storeId), ObjectStore.Content.of(content));
     counters.uploadedBytes.add(content.length);

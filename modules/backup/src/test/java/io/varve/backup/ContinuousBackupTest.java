@@ -41,8 +41,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -532,7 +530,7 @@ final class ContinuousBackupTest {
     source.upload();
     var _ = source.put("a", "2");
     source.upload();
-    FileUtils.deleteDirectory(source.bucket.toFile());
+    FileUtils.deleteDirectory(source.bucket.resolve(source.store().storeId().toString()).toFile());
 
     try (var output = new LogLines(LogUploader.class)) {
       source.upload();
@@ -542,25 +540,61 @@ final class ContinuousBackupTest {
     assertNewestIsRestored();
   }
 
-  /** A link to another file system stands for the mount point that an unmount uncovers. */
-  @Test
-  @EnabledOnOs(OS.LINUX)
-  void unmountedDirectory_failsTheBackupUntilItIsMountedAgain() throws IOException {
-    source.start();
-    var _ = source.put("a", "1");
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void unmountedDirectory_failsTheBackupUntilItIsMountedAgain(boolean restarts) throws IOException {
+    Path volume = backUpAndUnmount();
+    if (restarts) {
+      source.kill();
+      source.start();
+    }
+
     source.upload();
-    Path volume = Files.move(source.bucket, source.bucket.resolveSibling("volume"));
-    Files.createSymbolicLink(source.bucket, Path.of("/proc/sys"));
-    var _ = source.put("a", "2");
 
-    assertThat(source.backup().uploadLog()).isFalse();
-    assertThat(source.backup().error()).contains("is now on proc (proc). Mount it again");
-
+    assertThat(source.backup().error()).contains("Mount its volume again");
+    assertThat(source.bucket).isEmptyDirectory();
     Files.delete(source.bucket);
     Files.move(volume, source.bucket);
     source.upload();
     assertThat(source.backup().error()).isNull();
     assertNewestIsRestored();
+  }
+
+  @Test
+  void replacedVolume_getsANewBackupOnceItHasTheMarker() throws IOException {
+    var _ = backUpAndUnmount();
+    source.upload();
+    Path marker = source.bucket.resolve(".varve");
+    assertThat(source.backup().error()).contains("mkdir -p " + marker);
+
+    Files.createDirectory(marker);
+    source.upload();
+
+    assertThat(source.backup().error()).isNull();
+    assertNewestIsRestored();
+  }
+
+  @Test
+  void otherDirectory_needsNoMarker() throws IOException {
+    var _ = backUpAndUnmount();
+    source.close();
+
+    try (var moved = new BackupFixture(source.directory, source.bucket.resolve("new"), clock)) {
+      moved.start();
+      moved.upload();
+      assertThat(moved.backup().catchUp()).isTrue();
+    }
+  }
+
+  /** Leaves an empty mount point and a commit to upload. Returns where the backup now is. */
+  private Path backUpAndUnmount() throws IOException {
+    source.start();
+    var _ = source.put("a", "1");
+    source.upload();
+    Path volume = Files.move(source.bucket, source.bucket.resolveSibling("volume"));
+    Files.createDirectory(source.bucket);
+    var _ = source.put("a", "2");
+    return volume;
   }
 
   /** Run more with {@code -Dvarve.backup.seeds=100}. */

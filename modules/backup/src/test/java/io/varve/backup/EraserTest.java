@@ -21,6 +21,7 @@ import io.varve.mvcc.Tags;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.Snapshot;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -197,6 +198,68 @@ final class EraserTest {
       assertThat(now.history(KEY, 9)).isEmpty();
       assertThatThrownBy(() -> held.get(KEY)).hasMessageContaining("erased");
     }
+  }
+
+  /** Backs up a secret and a value that stays, and returns the revision of the secret. */
+  private long backUpSecret() {
+    source.start();
+    source.upload();
+    var _ = source.put("secrets/spared", "current at the erasure");
+    long leaked = source.put(KEY.toString(), secret.text());
+    source.upload();
+    return leaked;
+  }
+
+  private void rotateAndErase() {
+    var _ = source.put(KEY.toString(), "rotated");
+    finish(source, source.store().eraser().order(KeyRange.prefix(Key.of("secrets/"))).erasure());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void restoreOnAnEmptyDisk_repeatsTheLaterErasuresInTheBackup(boolean isErasedByASuccessor) {
+    long leaked = backUpSecret();
+    BackupLocation first = source.location().ofStore(source.store().storeId());
+    if (isErasedByASuccessor) {
+      var _ = source.restore(first, null);
+      source.store().holds().list().forEach(hold -> source.store().holds().release(hold.id()));
+      source.upload();
+    }
+    rotateAndErase();
+
+    try (var target = new BackupFixture(temp.resolve("target"), source.bucket, clock)) {
+      var _ = target.restore(first, leaked);
+
+      assertThat(target.warnings)
+          .anyMatch(warning -> warning.contains("their values were erased: secrets/stripe."))
+          .noneMatch(warning -> warning.contains("may be back"));
+      try (Snapshot now = target.store().snapshot()) {
+        assertThat(now.scan(KeyRange.ALL, ScanOptions.first(9)).entries())
+            .map(entry -> entry.value().utf8())
+            .containsExactly("current at the erasure");
+        assertThat(now.history(KEY, 9)).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void restore_withoutTheLogOfALaterErasure_warnsUnlessTheReplacedStoreKnowsTheErasure()
+      throws IOException {
+    long leaked = backUpSecret();
+    List<Path> earlier = source.objects(LogObject.DIRECTORY);
+    rotateAndErase();
+    for (Path object : source.objects(LogObject.DIRECTORY)) {
+      if (!earlier.contains(object)) {
+        Files.writeString(object, "damaged");
+      }
+    }
+
+    try (var target = new BackupFixture(temp.resolve("target"), source.bucket, clock)) {
+      var _ = target.restore(source.location(), leaked);
+      assertThat(target.warnings).anyMatch(warning -> warning.contains("jobs may be back"));
+    }
+    var _ = source.restore(source.location(), leaked);
+    assertThat(source.warnings).noneMatch(warning -> warning.contains("may be back"));
   }
 
   @Test

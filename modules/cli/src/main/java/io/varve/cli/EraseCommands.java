@@ -97,7 +97,7 @@ final class EraseCommands {
           "These tags refuse the erased keys from now on: " + String.join(", ", found.tags()));
     }
     if (found.oldValues() == 0) {
-      String hint = found.queues().isEmpty() ? " Check the spelling." : "";
+      String hint = found.queues().isEmpty() ? " Check the spelling; a prefix needs --prefix." : "";
       notes.add(
           "No old value was found."
               + (found.currentValues() == 0

@@ -158,6 +158,7 @@ final class CheckpointRestorer {
     long above = RevisionJump.ceiling(Math.max(lastAssigned, staged.ceiling()), clock.instant());
     Revision ceiling;
     boolean hasErasures;
+    Path scratch = staging.resolve("scratch");
     List<String> warnings = new ArrayList<>(staged.warnings());
     try (StorageService copy = engine.open(staging)) {
       if (CoordinationTable.wasUsed(copy)) {
@@ -171,12 +172,13 @@ final class CheckpointRestorer {
       var ledger = new ErasureLedger(copy);
       // An earlier restore has dealt with the jobs of these erasures.
       Set<ErasureLedger.Known> settled = Set.copyOf(ledger.listLost());
-      hasErasures = adoptErasures(ledger, warnings);
+      adoptErasuresOfReplacedStore(ledger, warnings);
+      staged.laterErasures().forEach(later -> adopt(later, ledger, scratch, warnings));
+      hasErasures = !ledger.list().isEmpty();
       deadLetterErasedJobs(
           copy, ledger.listLost().stream().filter(not(settled::contains)).toList(), warnings);
     }
     if (hasErasures) {
-      Path scratch = staging.resolve("scratch");
       disk.createDirectories(scratch);
       warnings.addAll(ErasureReplay.run(() -> engine.open(staging), scratch, clock));
       disk.deleteTree(scratch);
@@ -204,8 +206,7 @@ final class CheckpointRestorer {
             + " once, run varve queue requeue NAME ID.");
   }
 
-  /** Copies the erasures of the replaced store. Returns whether any erasures are known now. */
-  private boolean adoptErasures(ErasureLedger ledger, List<String> warnings) {
+  private void adoptErasuresOfReplacedStore(ErasureLedger ledger, List<String> warnings) {
     Path database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
     try {
       if (hasTables(database)) {
@@ -216,7 +217,34 @@ final class CheckpointRestorer {
           "The erasures of the replaced store cannot be read, so erased values may be back. Repeat"
               + " the erasures that the audit log lists.");
     }
-    return !ledger.list().isEmpty();
+  }
+
+  /**
+   * Copies erasures from a second, later copy of the backup, unless the replaced store has known
+   * them. The log alone would not tell which values an erasure has spared.
+   */
+  private void adopt(
+      RestoreSource.LaterErasure later, ErasureLedger ledger, Path scratch, List<String> warnings) {
+    if (ledger.knows(later.revision())) {
+      return;
+    }
+    log.info("Reading the erasures after the restored moment from {}", later.source().name());
+    String cause = "";
+    try {
+      disk.createDirectories(scratch);
+      var _ = later.source().copyTo(scratch);
+      content.copyErasures(scratch, ledger);
+    } catch (StoreException e) {
+      cause = " (" + e.code() + ")";
+    } finally {
+      disk.deleteTree(scratch);
+    }
+    if (!ledger.knows(later.revision())) {
+      warnings.add(
+          ("The erasures up to revision %s cannot be taken from %s%s, so erased values and jobs"
+                  + " may be back. Repeat the erasures that the audit log lists.")
+              .formatted(later.revision(), later.source().name(), cause));
+    }
   }
 
   private static boolean hasTables(Path database) {

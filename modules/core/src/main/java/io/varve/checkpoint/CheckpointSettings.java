@@ -9,6 +9,9 @@ import java.nio.file.Path;
  * @param varveVersion the version of Varve to write into manifests
  */
 public record CheckpointSettings(Path dataDirectory, Path directory, String varveVersion) {
+  /** The file in the data directory that says in which directory the backup was last found. */
+  public static final String BACKUP_DIRECTORY = "BACKUP_DIRECTORY";
+
   /**
    * The directory of the checkpoint that a continuous backup is uploading. The directory is deleted
    * at startup.

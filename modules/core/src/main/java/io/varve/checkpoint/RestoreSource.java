@@ -35,13 +35,28 @@ public interface RestoreSource {
    * @param time the time up to which the database contains every commit
    * @param warnings a sentence for each fault of the source, and another sentence if a fault
    *     prevented restoring the newest state
+   * @param laterErasures the last erasure of each store in the source, if it came after {@code
+   *     revision}; the newest first
    */
-  record Copy(String id, Revision revision, long ceiling, Instant time, List<String> warnings) {
+  record Copy(
+      String id,
+      Revision revision,
+      long ceiling,
+      Instant time,
+      List<String> warnings,
+      List<LaterErasure> laterErasures) {
     /** Describes the copy of an intact source. */
     public Copy(String id, Revision revision, long ceiling, Instant time) {
-      this(id, revision, ceiling, time, List.of());
+      this(id, revision, ceiling, time, List.of(), List.of());
     }
   }
+
+  /**
+   * An erasure that came after the restored moment.
+   *
+   * @param source writes a database that knows this erasure and the erasures before it
+   */
+  record LaterErasure(long revision, RestoreSource source) {}
 
   /** Throws {@code DISK_FULL} unless the disk of {@code directory} can take a copy of this size. */
   static void requireSpace(Path directory, long bytes) {

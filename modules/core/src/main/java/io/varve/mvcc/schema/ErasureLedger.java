@@ -144,6 +144,11 @@ public record ErasureLedger(StorageService storage) {
         .toList();
   }
 
+  /** Whether the ledger has the erasure of a revision, or has the ledger of a store that had it. */
+  public boolean knows(long revision) {
+    return list().stream().anyMatch(known -> known.revision == revision || known.follows(revision));
+  }
+
   /** Whether the value of a version is known to have been current at an erasure. */
   public boolean wasSpared(Known erasure, VersionWalk.Version version) {
     return storage.get(ColumnFamily.META, sparedKey(erasure, version)) != null;
