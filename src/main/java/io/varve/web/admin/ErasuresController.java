@@ -130,13 +130,12 @@ final class ErasuresController {
     List<String> copies = new ArrayList<>();
     if (backup != null) {
       copies.add(
-          ("The continuous backup at %s contains the data until about %s. The"
-                  + " backups of earlier stores at that location contain it until you delete"
-                  + " them. A restore to before revision %s on an empty disk brings the data back.")
+          ("The continuous backup at %s contains the data until about %s. The backups of earlier"
+               + " stores at that location contain it until you delete them. A restore repeats the"
+               + " erasure, but whoever can read the backup can still extract the data.")
               .formatted(
                   backup.location(),
-                  backup.forgetsBy(erasure.time()).truncatedTo(ChronoUnit.SECONDS),
-                  erasure.revision()));
+                  backup.forgetsBy(erasure.time()).truncatedTo(ChronoUnit.SECONDS)));
     }
     copies.add(
         "Backup files, exports and the disks of removed nodes have the data until you delete"

@@ -14,8 +14,8 @@ import java.time.Duration;
  */
 public record BackupSettings(
     BackupLocation location, Duration interval, Duration keepAge, Path uploadDirectory) {
-  /** The file, beside {@code uploadDirectory}, that names the directory of the last backup. */
-  Path lastDirectoryFile() {
-    return uploadDirectory.resolveSibling(CheckpointSettings.BACKUP_DIRECTORY);
+  /** The file, beside {@code uploadDirectory}, that lists the backup directories that were used. */
+  Path knownDirectoriesFile() {
+    return uploadDirectory.resolveSibling(CheckpointSettings.BACKUP_DIRECTORIES);
   }
 }

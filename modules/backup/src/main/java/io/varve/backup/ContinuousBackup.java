@@ -118,7 +118,7 @@ public final class ContinuousBackup implements AutoCloseable {
     this.leadership = leadership;
     this.pin = pin;
     this.clock = clock;
-    this.objects = settings.location().connectCheckingMount(settings.lastDirectoryFile());
+    this.objects = settings.location().connectCheckingMount(settings.knownDirectoriesFile());
     this.checkpoints =
         new CheckpointUploader(objects, engine, settings.uploadDirectory(), counters, clock);
     this.begunAt = clock.instant();

@@ -24,26 +24,27 @@ final class MountCheckingObjectStore implements ObjectStore {
 
   private final ObjectStore objects;
   private final Path root;
-  private final Path lastDirectoryFile;
+  private final Path knownDirectoriesFile;
 
   private volatile boolean hasSeenMarker;
 
   /**
    * Checks the directory {@code root}, in which {@code objects} stores its files.
    *
-   * @param lastDirectoryFile names the directory in which this server has last seen a marker
+   * @param knownDirectoriesFile has a line for each directory in which this server has seen a
+   *     marker
    */
-  MountCheckingObjectStore(ObjectStore objects, Path root, Path lastDirectoryFile) {
+  MountCheckingObjectStore(ObjectStore objects, Path root, Path knownDirectoriesFile) {
     this.objects = objects;
     this.root = root.toAbsolutePath();
-    this.lastDirectoryFile = lastDirectoryFile;
+    this.knownDirectoriesFile = knownDirectoriesFile;
   }
 
   private void requireMounted() {
     Path marker = root.resolve(MARKER);
     if (Files.exists(marker)) {
       rememberMarker();
-    } else if (hasSeenMarker || isLastDirectory()) {
+    } else if (hasSeenMarker || isKnownDirectory()) {
       throw BackupErrors.unavailable(
           "file:" + root,
           ("The directory no longer shows the backup that this server has used. Mount its volume"
@@ -53,13 +54,16 @@ final class MountCheckingObjectStore implements ObjectStore {
     }
   }
 
-  private boolean isLastDirectory() {
+  private boolean isKnownDirectory() {
     try {
-      return Files.readString(lastDirectoryFile).equals(root + "\n");
+      return Files.readAllLines(knownDirectoriesFile).contains(root.toString());
     } catch (NoSuchFileException _) {
       return false;
     } catch (IOException e) {
-      log.warn("Cannot read {}, so it is written anew: {}", lastDirectoryFile, e.toString());
+      log.warn(
+          "Cannot read {}, so a missing volume may not be noticed; delete the file: {}",
+          knownDirectoriesFile,
+          e.toString());
       return false;
     }
   }
@@ -71,18 +75,18 @@ final class MountCheckingObjectStore implements ObjectStore {
     }
     hasSeenMarker = true;
     try {
-      if (!isLastDirectory()) {
+      if (!isKnownDirectory()) {
         Files.writeString(
-            lastDirectoryFile,
+            knownDirectoriesFile,
             root + "\n",
             StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.APPEND,
             StandardOpenOption.SYNC);
       }
     } catch (IOException e) {
       log.warn(
           "Cannot write {}, so the next start does not notice if {} is not mounted: {}",
-          lastDirectoryFile,
+          knownDirectoriesFile,
           root,
           e.toString());
     }

@@ -575,7 +575,7 @@ final class ContinuousBackupTest {
   }
 
   @Test
-  void otherDirectory_needsNoMarker() throws IOException {
+  void otherDirectory_needsNoMarker_andTheFirstDirectoryStaysKnown() throws IOException {
     var _ = backUpAndUnmount();
     source.close();
 
@@ -584,6 +584,10 @@ final class ContinuousBackupTest {
       moved.upload();
       assertThat(moved.backup().catchUp()).isTrue();
     }
+
+    source.start();
+    source.upload();
+    assertThat(source.backup().error()).contains("Mount its volume again");
   }
 
   /** Leaves an empty mount point and a commit to upload. Returns where the backup now is. */

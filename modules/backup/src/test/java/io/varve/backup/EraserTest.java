@@ -263,6 +263,22 @@ final class EraserTest {
   }
 
   @Test
+  void repeatedRestores_repeatAnErasureOnlyOnceEach() {
+    long leaked = backUpSecret();
+    BackupLocation first = source.location().ofStore(source.store().storeId());
+    rotateAndErase();
+
+    for (int i = 0; i < 3; i++) {
+      var _ = source.restore(first, leaked);
+    }
+
+    assertThat(source.store().eraser().list()).hasSize(1);
+    try (Snapshot now = source.store().snapshot()) {
+      assertThat(now.history(KEY, 9)).isEmpty();
+    }
+  }
+
+  @Test
   void restoreOfAReplacedStore_keepsTheHistoryOfUnerasedKeys() {
     source.start();
     source.upload();

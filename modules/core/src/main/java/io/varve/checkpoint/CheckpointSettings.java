@@ -9,8 +9,8 @@ import java.nio.file.Path;
  * @param varveVersion the version of Varve to write into manifests
  */
 public record CheckpointSettings(Path dataDirectory, Path directory, String varveVersion) {
-  /** The file in the data directory that says in which directory the backup was last found. */
-  public static final String BACKUP_DIRECTORY = "BACKUP_DIRECTORY";
+  /** The file in the data directory that lists the backup directories that were used. */
+  public static final String BACKUP_DIRECTORIES = "BACKUP_DIRECTORIES";
 
   /**
    * The directory of the checkpoint that a continuous backup is uploading. The directory is deleted

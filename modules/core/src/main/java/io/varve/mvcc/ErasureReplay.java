@@ -44,6 +44,7 @@ public final class ErasureReplay {
   private final WarningNames unseen = new WarningNames();
   private final WarningNames bystanders = new WarningNames();
   private final WarningNames tags = new WarningNames();
+  private final List<LogRecord.ErasureOrder> orders = new ArrayList<>();
   private long lastAssigned;
 
   /** The last revision that supersedes a version which the current erasure removes, or 0. */
@@ -174,6 +175,11 @@ public final class ErasureReplay {
 
   /** Orders an erasure that waits for nothing, since not even a hold may show the values again. */
   private void order(KeyRange range) {
+    // The ledger also has the repetitions of earlier restores, which would double each time.
+    if (orders.stream()
+        .anyMatch(done -> done.upTo() >= upTo && KeyRanges.of(done.range()).cover(range))) {
+      return;
+    }
     var _ = store.flush();
     for (Hold hold :
         new ErasureSurvey(new VersionTables(storage), range, upTo, store.holds().all())
@@ -185,7 +191,8 @@ public final class ErasureReplay {
           new LogRecord.HoldChange(
               ++lastAssigned, previous(), timeMs, hold.id(), hold.without(KeyRanges.of(range))));
     }
-    target.apply(new LogRecord.ErasureOrder(++lastAssigned, previous(), timeMs, range, upTo));
+    orders.add(new LogRecord.ErasureOrder(++lastAssigned, previous(), timeMs, range, upTo));
+    target.apply(orders.getLast());
   }
 
   private long previous() {

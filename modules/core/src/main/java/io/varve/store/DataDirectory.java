@@ -65,7 +65,7 @@ public final class DataDirectory {
       }
       Set<String> names = names(directory);
       names.remove(LOST_AND_FOUND);
-      names.remove(CheckpointSettings.BACKUP_DIRECTORY);
+      names.remove(CheckpointSettings.BACKUP_DIRECTORIES);
       if (!names.isEmpty()
           && Collections.disjoint(names, STORE_NAMES)
           && Collections.disjoint(names, TEMPORARY_NAMES)) {

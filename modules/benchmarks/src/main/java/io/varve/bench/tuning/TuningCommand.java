@@ -37,8 +37,12 @@ public final class TuningCommand implements Callable<Integer> {
   @CommandLine.Option(names = "--value-bytes", description = "Bytes of a value.")
   private int valueBytes = Dataset.COUNTER_VALUE_BYTES;
 
-  @CommandLine.Option(names = "--operation", description = "One of ${COMPLETION-CANDIDATES}.")
-  private Trial.Operation operation = Trial.Operation.UPDATE;
+  @CommandLine.Option(
+      names = "--operation",
+      split = ",",
+      defaultValue = "UPDATE",
+      description = "Any of ${COMPLETION-CANDIDATES}. Each gets a table.")
+  private List<Trial.Operation> operations = List.of();
 
   @CommandLine.Option(names = "--count", description = "Operations in a round.")
   private int count = 200_000;
@@ -65,9 +69,11 @@ public final class TuningCommand implements Callable<Integer> {
         trials.add(new Trial(settings, keys, valueBytes));
         trials.getLast().load();
       }
-      System.out.println(Trial.TABLE_HEAD);
       List<String> names = variants.stream().map(each -> "`" + each + "`").toList();
-      Trial.compare(names, trials, rounds, operation, count, threads);
+      for (Trial.Operation operation : operations) {
+        System.out.println(Trial.TABLE_HEAD);
+        Trial.compare(names, trials, rounds, operation, count, threads);
+      }
     } finally {
       trials.forEach(Trial::close);
     }

@@ -19,6 +19,7 @@ final class TuningCommandTest {
                 "--keys=100",
                 "--count=10",
                 "--rounds=1",
+                "--operation=READ,UPDATE",
                 "--dir=" + directory,
                 "defaults",
                 "prune.keep-versions=1,wal.sync=interval");
