@@ -264,12 +264,12 @@ final class EraserTest {
 
   @Test
   void repeatedRestores_repeatAnErasureOnlyOnceEach() {
-    long leaked = backUpSecret();
+    List<Long> targets = List.of(backUpSecret(), source.put("a", "1"), source.put("a", "2"));
     BackupLocation first = source.location().ofStore(source.store().storeId());
     rotateAndErase();
 
-    for (int i = 0; i < 3; i++) {
-      var _ = source.restore(first, leaked);
+    for (long target : targets) {
+      assertThat(source.restore(first, target).value()).isEqualTo(target);
     }
 
     assertThat(source.store().eraser().list()).hasSize(1);
