@@ -132,7 +132,7 @@ final class ErasuresController {
       copies.add(
           ("The continuous backup at %s contains the data until about %s. The backups of earlier"
                + " stores at that location contain it until you delete them. A restore repeats the"
-               + " erasure, but whoever can read the backup can still extract the data.")
+               + " erasure, but a reader of the backup can still extract the data.")
               .formatted(
                   backup.location(),
                   backup.forgetsBy(erasure.time()).truncatedTo(ChronoUnit.SECONDS)));

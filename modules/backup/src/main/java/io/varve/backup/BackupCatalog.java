@@ -33,7 +33,7 @@ public final class BackupCatalog {
    */
   static final String CLOCK_ERRORS = "clock-errors";
 
-  /** The directory with an empty object for each erasure in the log. */
+  /** The directory with an empty object for the store's newest erasure, and for earlier ones. */
   static final String ERASURES = "erasures";
 
   private final StoreId storeId;

@@ -201,6 +201,11 @@ public final class ContinuousBackup implements AutoCloseable {
 
   private void healAndUploadCheckpoint(MvccStore store, StoreBackup backup)
       throws InterruptedException {
+    if (!backup.isWriting) {
+      // A restore has just replaced the store. The log must begin first, to continue the
+      // checkpoint.
+      return;
+    }
     backup.uploader.requireKeys(); // the keyset may have changed since the last round of the log
     if (isHealingDue(backup)) {
       // A pass that fails is repeated after the next listing, so that it cannot hold up

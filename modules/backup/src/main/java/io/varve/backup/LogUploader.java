@@ -70,6 +70,10 @@ final class LogUploader {
   @GuardedBy("this")
   private final Set<Record> recorded = new HashSet<>();
 
+  /** The newest erasure that was seen in the backup since its last full listing, or 0. */
+  @GuardedBy("this")
+  private long recordedErasure;
+
   /** The time up to which the last round has uploaded every commit, in ms since 1970. */
   private volatile long completeUpToMs;
 
@@ -121,6 +125,7 @@ final class LogUploader {
     if (round % ROUNDS_PER_FULL_LISTING == 0 || catalog.isEmpty()) {
       use(BackupCatalog.readSince(objects, storeId, keptSince.get()));
       recorded.clear();
+      recordedErasure = 0;
     } else {
       use(catalog.refresh(objects));
     }
@@ -156,6 +161,7 @@ final class LogUploader {
     requireKeys();
     requireOwnContent(source, newest);
     recordClockErrors(source);
+    recordErasure(store.eraser().newest());
     List<LogObject> heartbeats = catalog.log().stream().filter(LogObject::isHeartbeat).toList();
     if (catalog.chains().isEmpty() && store.metadata().restoredRevision() == null) {
       warnOfOtherStores();
@@ -419,6 +425,19 @@ final class LogUploader {
   }
 
   /**
+   * Records the newest erasure of the store, before its record is uploaded. The revision comes from
+   * the store rather than from the log, because the record may have been trimmed.
+   */
+  @GuardedBy("this")
+  private void recordErasure(long revision) {
+    if (revision > recordedErasure
+        && catalog.readLastErasureAfter(revision - 1, objects).isEmpty()) {
+      mark(BackupCatalog.ERASURES, revision);
+    }
+    recordedErasure = revision;
+  }
+
+  /**
    * Starts the log of a new backup, or continues after a gap. The new chain can be restored only
    * once a checkpoint follows.
    */
@@ -446,10 +465,6 @@ final class LogUploader {
 
   @GuardedBy("this")
   private void create(LogObject object, LogExport source, List<LogRecord> records) {
-    // The marks go first, because nothing would repeat them once the object exists.
-    records.stream()
-        .filter(LogRecord.ErasureOrder.class::isInstance)
-        .forEach(order -> mark(BackupCatalog.ERASURES, order.revision()));
     byte[] content = object.encode(storeId, source.formatVersion(), records);
     objects.create(object.path(storeId), ObjectStore.Content.of(content));
     counters.uploadedBytes.add(content.length);

@@ -20,7 +20,7 @@ final class MountCheckingObjectStore implements ObjectStore {
   private static final Logger log = LoggerFactory.getLogger(MountCheckingObjectStore.class);
 
   /** The name of the marker, which is an empty directory. */
-  static final String MARKER = ".varve";
+  private static final String MARKER = ".varve";
 
   private final ObjectStore objects;
   private final Path root;

@@ -64,6 +64,7 @@ final class BackupFixture implements AutoCloseable {
   Durability durability = Durability.SYNC_ON_COMMIT;
   long maxLogBytes = 1 << 30;
 
+  private BackupPin pin = new BackupPin(maxLogBytes);
   private @Nullable MvccStore store;
   private @Nullable ContinuousBackup backup;
 
@@ -75,22 +76,8 @@ final class BackupFixture implements AutoCloseable {
 
   /** Opens the store, with a backup that remembers nothing. */
   void start() {
-    BackupPin pin = new BackupPin(maxLogBytes);
-    MvccSettings settings =
-        MvccSettings.defaults(directory)
-            .with(durability)
-            .with(new Retention(1, Duration.ZERO))
-            .with(new LogRetention(Duration.ZERO, 0))
-            .with(
-                new CommitLogOptions(new DiskLogDirectory(directory.resolve("log")), 16 << 10)
-                    .with(pin));
-    store =
-        MvccStoreFactory.open(
-            ENGINE.open(directory.resolve("db")),
-            settings,
-            clock,
-            StoreId.of(IDS.incrementAndGet()),
-            MvccListener.NONE);
+    pin = new BackupPin(maxLogBytes);
+    store = open(directory);
     var location =
         new BackupLocation("file:" + bucket, null, _ -> new ObservedObjects()).with(encryption);
     backup =
@@ -102,6 +89,29 @@ final class BackupFixture implements AutoCloseable {
             pin,
             ENGINE,
             clock);
+  }
+
+  private MvccStore open(Path root) {
+    MvccSettings settings =
+        MvccSettings.defaults(root)
+            .with(durability)
+            .with(new Retention(1, Duration.ZERO))
+            .with(new LogRetention(Duration.ZERO, 0))
+            .with(
+                new CommitLogOptions(new DiskLogDirectory(root.resolve("log")), 16 << 10)
+                    .with(pin));
+    return MvccStoreFactory.open(
+        ENGINE.open(root.resolve("db")),
+        settings,
+        clock,
+        StoreId.of(IDS.incrementAndGet()),
+        MvccListener.NONE);
+  }
+
+  /** Gives the running backup a store with another id, as a restore over HTTP does. */
+  void replaceStore() {
+    store().close();
+    store = open(directory.resolve("replacement"));
   }
 
   CheckpointSettings checkpointSettings() {

@@ -142,6 +142,22 @@ final class ContinuousBackupTest {
   }
 
   @Test
+  void firstCheckpointAfterARestore_waitsForTheLogThatContinuesIt() {
+    source.start();
+    source.backup().uploadLog(); // a checkpoint of the first store is due
+    source.replaceStore();
+    source.onCall = once("created", "/files/", () -> source.put("during", "the upload"));
+
+    source.backup().uploadCheckpointIfDue();
+    source.upload();
+
+    assertThat(source.catalog().ranges())
+        .singleElement()
+        .extracting(BackupCatalog.Range::toRevision)
+        .isEqualTo(source.store().visible().value());
+  }
+
+  @Test
   void largeLog_isSplitIntoObjects() {
     source.start();
     source.upload();

@@ -2,6 +2,7 @@ package io.varve.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.Secret;
@@ -26,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NullMarked
 final class EraserTest {
   private static final Key KEY = Key.of("secrets/stripe");
+  private static final String ERASED = "their values were erased: secrets/stripe.";
+  private static final String MAY_BE_BACK = "erased values and jobs may be back";
 
   private final ManualClock clock = new ManualClock(1_800_000_000_000L);
   private final Secret secret = Secret.random();
@@ -185,8 +189,7 @@ final class EraserTest {
       var _ = source.restore(first, target);
     }
 
-    assertThat(source.warnings)
-        .anyMatch(warning -> warning.contains("their values were erased: secrets/stripe."));
+    assertThat(source.warnings).anyMatch(warning -> warning.contains(ERASED));
     var _ = source.put("written", "afterwards");
     source.kill();
     source.start();
@@ -231,7 +234,7 @@ final class EraserTest {
       var _ = target.restore(first, leaked);
 
       assertThat(target.warnings)
-          .anyMatch(warning -> warning.contains("their values were erased: secrets/stripe."))
+          .anyMatch(warning -> warning.contains(ERASED))
           .noneMatch(warning -> warning.contains("may be back"));
       try (Snapshot now = target.store().snapshot()) {
         assertThat(now.scan(KeyRange.ALL, ScanOptions.first(9)).entries())
@@ -239,6 +242,86 @@ final class EraserTest {
             .containsExactly("current at the erasure");
         assertThat(now.history(KEY, 9)).isEmpty();
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void restoreOnAnEmptyDisk_repeatsAnErasureInAGap_orWarnsUntilACheckpointFollows(
+      boolean hasCheckpoint) {
+    source.maxLogBytes = 32 << 10;
+    long leaked = backUpSecret();
+    var _ = source.put(KEY.toString(), "rotated");
+    var _ = source.store().eraser().order(KeyRange.single(KEY));
+    for (int i = 0; i < 30; i++) {
+      var _ = source.put("large", "x".repeat(4_000));
+    }
+    source.prune();
+    source.backup().uploadLog();
+    assertThat(source.backup().counters().gaps()).isOne();
+    if (hasCheckpoint) {
+      source.upload();
+    }
+
+    assertThat(warningsOnAnEmptyDisk(source.location(), leaked))
+        .singleElement(STRING)
+        .contains(hasCheckpoint ? ERASED : MAY_BE_BACK);
+  }
+
+  /** Version 0.4.0 has uploaded erasures without marks. */
+  @Test
+  void erasureWithoutAMark_isMarkedAfterTheNextStart() throws IOException {
+    long leaked = backUpSecret();
+    rotateAndErase();
+    source.close();
+    FileUtils.deleteDirectory(
+        source
+            .bucket
+            .resolve(source.location().list().getFirst().storeId() + "/erasures")
+            .toFile());
+
+    source.start();
+    source.upload();
+
+    assertThat(warningsOnAnEmptyDisk(source.location(), leaked))
+        .singleElement(STRING)
+        .contains(ERASED);
+  }
+
+  @Test
+  void restore_doesNotWarnOfAnErasureThatAnotherBackupHasSupplied() {
+    long leaked = backUpSecret();
+    BackupLocation first = source.location().ofStore(source.store().storeId());
+    rotateAndErase();
+    var _ = source.restore(first, null);
+    source.backup().uploadLog(); // the successor marks the erasure too, but has no checkpoint
+
+    assertThat(warningsOnAnEmptyDisk(first, leaked)).singleElement(STRING).contains(ERASED);
+  }
+
+  @Test
+  void restore_ignoresTheErasuresOfAnUnrelatedStore() {
+    long leaked = backUpSecret();
+    try (var other = new BackupFixture(temp.resolve("other"), source.bucket, clock)) {
+      other.start();
+      other.upload();
+      for (int i = 0; i <= leaked; i++) {
+        var _ = other.put(KEY.toString(), "v" + i);
+      }
+      finish(other, other.store().eraser().order(KeyRange.single(KEY)).erasure());
+    }
+
+    BackupLocation own = source.location().ofStore(source.store().storeId());
+    assertThat(warningsOnAnEmptyDisk(own, leaked)).isEmpty();
+  }
+
+  /** Restores a revision, and returns the warnings that tell the fate of the secret. */
+  private List<String> warningsOnAnEmptyDisk(BackupLocation from, long revision) {
+    try (var target = new BackupFixture(temp.resolve("target"), source.bucket, clock)) {
+      var _ = target.restore(from, revision);
+      return target.warnings.stream()
+          .filter(warning -> warning.contains(ERASED) || warning.contains(MAY_BE_BACK))
+          .toList();
     }
   }
 
@@ -254,10 +337,9 @@ final class EraserTest {
       }
     }
 
-    try (var target = new BackupFixture(temp.resolve("target"), source.bucket, clock)) {
-      var _ = target.restore(source.location(), leaked);
-      assertThat(target.warnings).anyMatch(warning -> warning.contains("jobs may be back"));
-    }
+    assertThat(warningsOnAnEmptyDisk(source.location(), leaked))
+        .singleElement(STRING)
+        .contains(MAY_BE_BACK);
     var _ = source.restore(source.location(), leaked);
     assertThat(source.warnings).noneMatch(warning -> warning.contains("may be back"));
   }

@@ -20,7 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
@@ -173,7 +175,7 @@ final class CheckpointRestorer {
       // An earlier restore has dealt with the jobs of these erasures.
       Set<ErasureLedger.Known> settled = Set.copyOf(ledger.listLost());
       adoptErasuresOfReplacedStore(ledger, warnings);
-      staged.laterErasures().forEach(later -> adopt(later, ledger, scratch, warnings));
+      adoptLaterErasures(staged.laterErasures(), ledger, scratch, warnings);
       hasErasures = !ledger.list().isEmpty();
       deadLetterErasedJobs(
           copy, ledger.listLost().stream().filter(not(settled::contains)).toList(), warnings);
@@ -210,7 +212,7 @@ final class CheckpointRestorer {
     Path database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
     try {
       if (hasTables(database)) {
-        content.copyErasures(database, ledger);
+        var _ = content.copyErasures(database, ledger);
       }
     } catch (StoreException _) {
       warnings.add(
@@ -220,30 +222,44 @@ final class CheckpointRestorer {
   }
 
   /**
-   * Copies erasures from a second, later copy of the backup, unless the replaced store has known
-   * them. The log alone would not tell which values an erasure has spared.
+   * Copies the erasures that the ledger lacks from a second, later copy of the backup. The log
+   * alone would not tell which values an erasure has spared.
    */
-  private void adopt(
-      RestoreSource.LaterErasure later, ErasureLedger ledger, Path scratch, List<String> warnings) {
-    if (ledger.knows(later.revision())) {
-      return;
+  private void adoptLaterErasures(
+      List<RestoreSource.LaterErasure> erasures,
+      ErasureLedger ledger,
+      Path scratch,
+      List<String> warnings) {
+    // The warnings wait until the end, because the backup of another store may have the erasure
+    // too.
+    Map<RestoreSource.LaterErasure, String> causes = new LinkedHashMap<>();
+    for (RestoreSource.LaterErasure later : erasures) {
+      try {
+        if (!ledger.knows(later.revision()) && copyErasures(later.source(), ledger, scratch)) {
+          causes.put(later, "");
+        }
+      } catch (StoreException e) {
+        causes.put(later, " (" + e.code() + ")");
+      }
     }
-    log.info("Reading the erasures after the restored moment from {}", later.source().name());
-    String cause = "";
+    causes.keySet().removeIf(later -> ledger.knows(later.revision()));
+    causes.forEach(
+        (later, cause) ->
+            warnings.add(
+                ("The erasures up to revision %s cannot be taken from %s%s, so erased values and"
+                        + " jobs may be back. Repeat the erasures that the audit log lists.")
+                    .formatted(later.revision(), later.source().name(), cause)));
+  }
+
+  /** Returns false if the source has a store of another lineage, whose erasures do not apply. */
+  private boolean copyErasures(RestoreSource source, ErasureLedger ledger, Path scratch) {
+    log.info("Reading the erasures after the restored moment from {}", source.name());
     try {
       disk.createDirectories(scratch);
-      var _ = later.source().copyTo(scratch);
-      content.copyErasures(scratch, ledger);
-    } catch (StoreException e) {
-      cause = " (" + e.code() + ")";
+      var _ = source.copyTo(scratch);
+      return content.copyErasures(scratch, ledger);
     } finally {
       disk.deleteTree(scratch);
-    }
-    if (!ledger.knows(later.revision())) {
-      warnings.add(
-          ("The erasures up to revision %s cannot be taken from %s%s, so erased values and jobs"
-                  + " may be back. Repeat the erasures that the audit log lists.")
-              .formatted(later.revision(), later.source().name(), cause));
     }
   }
 
