@@ -222,6 +222,17 @@ final class CommandsIT {
     assertThat(offline.run("backup", "verify", "file:" + copy).code()).isEqualTo(3);
   }
 
+  @Test
+  void backupList_ofAStoreWithoutACheckpoint_exitsWith3(@TempDir Path backup) throws IOException {
+    Path log = Files.createDirectories(backup.resolve("3f2a9c01d4e5b678/log"));
+    Files.createFile(log.resolve("0000000000000001-0000000000000002-0001800000000000"));
+
+    var listed = shell.run("backup", "list", "file:" + backup);
+
+    assertThat(listed.err()).contains("Store 3f2a9c01d4e5b678 cannot be restored");
+    assertThat(listed.code()).isEqualTo(3);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"x.ndjson", "x.ndjson.gz", "x.csv", "x.csv.gz"})
   void exportAndImport_eachFormat_keepEveryByte(String name) {

@@ -131,8 +131,9 @@ final class ErasuresController {
     if (backup != null) {
       copies.add(
           ("The continuous backup at %s contains the data until about %s. The backups of earlier"
-               + " stores at that location contain it until you delete them. A restore repeats the"
-               + " erasure, but a reader of the backup can still extract the data.")
+               + " stores at that location contain it until you delete them. Once the erasure is"
+               + " done, a restore deletes the erased values again, and turns the erased jobs into"
+               + " dead letters. A reader of the backup can still extract the data.")
               .formatted(
                   backup.location(),
                   backup.forgetsBy(erasure.time()).truncatedTo(ChronoUnit.SECONDS)));

@@ -228,7 +228,7 @@ final class BackupCommands {
       printer.one(CommandOutput.of(listing));
     }
     if (listing.hasNonNull("error")) {
-      return ExitCode.UNAVAILABLE;
+      return ExitCode.CONFLICT;
     }
     if (lines.isEmpty()) {
       throw new CommandException(
