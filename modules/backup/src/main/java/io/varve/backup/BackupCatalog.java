@@ -33,7 +33,7 @@ public final class BackupCatalog {
    */
   static final String CLOCK_ERRORS = "clock-errors";
 
-  /** The directory with an empty object for the store's newest erasure, and for earlier ones. */
+  /** The directory with an empty object for the store's newest erasure. */
   static final String ERASURES = "erasures";
 
   private final StoreId storeId;
@@ -239,9 +239,22 @@ public final class BackupCatalog {
         .toList();
   }
 
-  /** Reads the revision of the last erasure, if that erasure came after {@code revision}. */
-  OptionalLong readLastErasureAfter(long revision, ObjectStore objects) {
-    var names = objects.list(storeId + "/" + ERASURES, ObjectNames.format(revision)).keySet();
+  /** Returns the path of the mark of an erasure in this store, which has the given lineage. */
+  String erasurePath(long revision, StoreId lineageId) {
+    return storeId + "/" + ERASURES + "/" + ObjectNames.format(revision) + "." + lineageId;
+  }
+
+  /**
+   * Reads the revision of the last erasure, if that erasure came after {@code revision}, and if
+   * this store has the given lineage.
+   */
+  OptionalLong readLastErasureAfter(long revision, StoreId lineageId, ObjectStore objects) {
+    String suffix = "." + lineageId;
+    List<String> names =
+        objects.list(storeId + "/" + ERASURES, ObjectNames.format(revision + 1)).keySet().stream()
+            .filter(name -> name.endsWith(suffix))
+            .map(name -> name.substring(0, name.length() - suffix.length()))
+            .toList();
     return ObjectNames.parse(names, 1).mapToLong(name -> name[0]).max();
   }
 

@@ -132,11 +132,11 @@ public final class BackupLocation {
   }
 
   /** Connects as a server's own backup does; see {@link MountCheckingObjectStore}. */
-  EncryptedObjectStore connectCheckingMount(Path knownDirectoriesFile) {
+  EncryptedObjectStore connectCheckingMount(Path knownDirectoriesFile, InstantSource clock) {
     ObjectStore objects = connections.connect(false);
     if (url.startsWith("file:")) {
       Path root = Path.of(url.substring("file:".length()));
-      objects = new MountCheckingObjectStore(objects, root, knownDirectoriesFile);
+      objects = new MountCheckingObjectStore(objects, root, knownDirectoriesFile, clock);
     }
     return new EncryptedObjectStore(objects, encryption);
   }

@@ -13,6 +13,7 @@ import io.varve.mvcc.LogImport;
 import io.varve.mvcc.schema.ClockErrorTable;
 import io.varve.mvcc.schema.LostRevisionTable;
 import io.varve.mvcc.schema.StoreFormat;
+import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.StorageService;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -72,7 +73,9 @@ record BackupRestore(
       requireReached(catalog, replayed, warnings);
       requireRightClock(replayed, clockErrors);
       requireExact(revision, losses);
+      StoreId lineageId;
       try (StorageService copy = engine.open(database)) {
+        lineageId = new StoreMeta(copy).lineageId();
         losses.stream()
             .filter(loss -> isBetween(loss, base.checkpoint, revision))
             .forEach(new LostRevisionTable(copy, clock)::copy);
@@ -92,13 +95,15 @@ record BackupRestore(
           ceiling,
           completeUpTo(range, revision),
           warnings,
-          laterErasures(objects, all, revision));
+          laterErasures(objects, all, lineageId, revision));
     }
   }
 
-  /** The other stores count too, because one of them may have replaced the restored store. */
+  /**
+   * The other stores of the lineage count too, because one may have replaced the restored store.
+   */
   private List<LaterErasure> laterErasures(
-      ObjectStore objects, List<BackupCatalog> all, long revision) {
+      ObjectStore objects, List<BackupCatalog> all, StoreId lineageId, long revision) {
     List<LaterErasure> found = new ArrayList<>();
     for (BackupCatalog store : all.reversed()) {
       RestoreSource newest =
@@ -106,7 +111,7 @@ record BackupRestore(
               .ofStore(store.storeId())
               .at(new RestoreTarget.Newest(), keepFreeBytes, engine, clock);
       store
-          .readLastErasureAfter(revision, objects)
+          .readLastErasureAfter(revision, lineageId, objects)
           .ifPresent(last -> found.add(new LaterErasure(last, newest)));
     }
     return found;

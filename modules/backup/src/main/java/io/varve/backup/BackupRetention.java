@@ -51,11 +51,22 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
         .filter(name -> name.matches("[0-9a-f]{64}"))
         .forEach(name -> obsolete.add(storeId + "/" + BackupManifest.FILES + "/" + name));
     obsolete.addAll(logBefore(all.get(first).revision(), catalog));
+    obsolete.addAll(supersededErasures());
     obsolete.stream().takeWhile(_ -> mayDelete.getAsBoolean()).forEachOrdered(objects::delete);
   }
 
   private static void keepFiles(BackupManifest manifest, Set<String> unused) {
     manifest.files().forEach(file -> unused.remove(file.sha256()));
+  }
+
+  /** The marks of all erasures but the newest, which a restore of an earlier store may need. */
+  private List<String> supersededErasures() {
+    String directory = storeId + "/" + BackupCatalog.ERASURES;
+    return objects.list(directory, "").reversed().keySet().stream()
+        .filter(name -> name.matches("[0-9]{16}\\.[0-9a-f]{16}"))
+        .skip(1)
+        .map(name -> directory + "/" + name)
+        .toList();
   }
 
   /** The log objects, gaps and losses that end before {@code revision}. */

@@ -118,7 +118,7 @@ public final class ContinuousBackup implements AutoCloseable {
     this.leadership = leadership;
     this.pin = pin;
     this.clock = clock;
-    this.objects = settings.location().connectCheckingMount(settings.knownDirectoriesFile());
+    this.objects = settings.location().connectCheckingMount(settings.knownDirectoriesFile(), clock);
     this.checkpoints =
         new CheckpointUploader(objects, engine, settings.uploadDirectory(), counters, clock);
     this.begunAt = clock.instant();
@@ -202,8 +202,7 @@ public final class ContinuousBackup implements AutoCloseable {
   private void healAndUploadCheckpoint(MvccStore store, StoreBackup backup)
       throws InterruptedException {
     if (!backup.isWriting) {
-      // A restore has just replaced the store. The log must begin first, to continue the
-      // checkpoint.
+      // A restore has replaced the store, and no log would continue a checkpoint of it yet.
       return;
     }
     backup.uploader.requireKeys(); // the keyset may have changed since the last round of the log

@@ -118,7 +118,7 @@ final class DirectoryObjectStore implements ObjectStore {
     sync(file);
   }
 
-  /** Creates an empty directory at the top, durably. */
+  /** Creates an empty directory and its parents, durably. */
   void createDirectory(String name) {
     try {
       createDirectory(root.resolve(name).toAbsolutePath());

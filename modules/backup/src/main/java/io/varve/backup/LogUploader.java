@@ -161,7 +161,7 @@ final class LogUploader {
     requireKeys();
     requireOwnContent(source, newest);
     recordClockErrors(source);
-    recordErasure(store.eraser().newest());
+    recordErasure(store.eraser().newest(), store.metadata().lineageId());
     List<LogObject> heartbeats = catalog.log().stream().filter(LogObject::isHeartbeat).toList();
     if (catalog.chains().isEmpty() && store.metadata().restoredRevision() == null) {
       warnOfOtherStores();
@@ -429,10 +429,10 @@ final class LogUploader {
    * the store rather than from the log, because the record may have been trimmed.
    */
   @GuardedBy("this")
-  private void recordErasure(long revision) {
+  private void recordErasure(long revision, StoreId lineageId) {
     if (revision > recordedErasure
-        && catalog.readLastErasureAfter(revision - 1, objects).isEmpty()) {
-      mark(BackupCatalog.ERASURES, revision);
+        && catalog.readLastErasureAfter(revision - 1, lineageId, objects).isEmpty()) {
+      objects.create(catalog.erasurePath(revision, lineageId), ObjectStore.Content.EMPTY);
     }
     recordedErasure = revision;
   }

@@ -5,6 +5,7 @@ import io.varve.checkpoint.CheckpointEngine;
 import io.varve.checkpoint.CheckpointFixture;
 import io.varve.checkpoint.CheckpointService;
 import io.varve.checkpoint.CheckpointSettings;
+import io.varve.checkpoint.RestoreSource;
 import io.varve.log.BackupPin;
 import io.varve.log.LogRetention;
 import io.varve.log.Write;
@@ -25,7 +26,9 @@ import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.store.DataDirectory;
+import java.io.IOException;
 import java.io.Reader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -189,6 +192,12 @@ final class BackupFixture implements AutoCloseable {
     } finally {
       start();
     }
+  }
+
+  /** Performs only the first step of a restore, which copies a moment out of the backup. */
+  RestoreSource.Copy download(BackupLocation from, long revision) throws IOException {
+    return from.at(RestoreTarget.parse(Long.toString(revision)), ENGINE, clock)
+        .copyTo(Files.createTempDirectory(directory.getParent(), "download"));
   }
 
   /** Ends the store without writing anything. */

@@ -590,6 +590,45 @@ final class ContinuousBackupTest {
     assertNewestIsRestored();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void unmount_thatUncoversAnOlderBackup_failsTheBackup(boolean restarts) throws IOException {
+    Path beneathTheMountPoint = backUpAndUnmount();
+    Path marker = Files.createDirectory(source.bucket.resolve(".varve"));
+    source.upload();
+    assertThat(source.backup().error()).isNull();
+    FileUtils.deleteDirectory(source.bucket.toFile());
+    Files.move(beneathTheMountPoint, source.bucket);
+    if (restarts) {
+      source.kill();
+      source.start();
+    }
+
+    source.upload();
+
+    assertThat(source.backup().error())
+        .contains("Mount its volume again", "delete what is in " + marker);
+    FileUtils.cleanDirectory(marker.toFile());
+    source.upload();
+    assertThat(source.backup().error()).isNull();
+    assertNewestIsRestored();
+  }
+
+  @Test
+  void newVolume_thatAnotherNodeHasAccepted_isAccepted() throws IOException {
+    var _ = backUpAndUnmount();
+    Files.createDirectory(source.bucket.resolve(".varve"));
+    Path otherNodesFile = source.directory.resolveSibling("known-to-another-node");
+    try (var otherNode = source.location().connectCheckingMount(otherNodesFile, clock)) {
+      var _ = otherNode.directories();
+    }
+
+    source.upload();
+
+    assertThat(source.backup().error()).isNull();
+    assertNewestIsRestored();
+  }
+
   @Test
   void otherDirectory_needsNoMarker_andTheFirstDirectoryStaysKnown() throws IOException {
     var _ = backUpAndUnmount();

@@ -300,7 +300,7 @@ final class EraserTest {
   }
 
   @Test
-  void restore_ignoresTheErasuresOfAnUnrelatedStore() {
+  void restore_doesNotReadTheErasuresOfAnUnrelatedStore() throws IOException {
     long leaked = backUpSecret();
     try (var other = new BackupFixture(temp.resolve("other"), source.bucket, clock)) {
       other.start();
@@ -312,7 +312,25 @@ final class EraserTest {
     }
 
     BackupLocation own = source.location().ofStore(source.store().storeId());
+    assertThat(source.download(own, leaked).laterErasures()).isEmpty();
     assertThat(warningsOnAnEmptyDisk(own, leaked)).isEmpty();
+  }
+
+  @Test
+  void retention_keepsOnlyTheMarkOfTheNewestErasure() {
+    long leaked = backUpSecret();
+    rotateAndErase();
+    rotateAndErase();
+    assertThat(source.objects(BackupCatalog.ERASURES)).hasSize(2);
+    Path newest = source.objects(BackupCatalog.ERASURES).getLast();
+
+    clock.advance(BackupFixture.INTERVAL);
+    source.upload();
+
+    assertThat(source.objects(BackupCatalog.ERASURES)).containsExactly(newest);
+    assertThat(warningsOnAnEmptyDisk(source.location(), leaked))
+        .singleElement(STRING)
+        .contains(ERASED);
   }
 
   /** Restores a revision, and returns the warnings that tell the fate of the secret. */

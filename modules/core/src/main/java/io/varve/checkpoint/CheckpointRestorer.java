@@ -212,7 +212,7 @@ final class CheckpointRestorer {
     Path database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
     try {
       if (hasTables(database)) {
-        var _ = content.copyErasures(database, ledger);
+        content.copyErasures(database, ledger);
       }
     } catch (StoreException _) {
       warnings.add(
@@ -230,12 +230,12 @@ final class CheckpointRestorer {
       ErasureLedger ledger,
       Path scratch,
       List<String> warnings) {
-    // The warnings wait until the end, because the backup of another store may have the erasure
-    // too.
+    // The warnings wait until the end, because another store's backup may supply the erasure.
     Map<RestoreSource.LaterErasure, String> causes = new LinkedHashMap<>();
     for (RestoreSource.LaterErasure later : erasures) {
       try {
-        if (!ledger.knows(later.revision()) && copyErasures(later.source(), ledger, scratch)) {
+        if (!ledger.knows(later.revision())) {
+          copyErasures(later.source(), ledger, scratch);
           causes.put(later, "");
         }
       } catch (StoreException e) {
@@ -251,13 +251,12 @@ final class CheckpointRestorer {
                     .formatted(later.revision(), later.source().name(), cause)));
   }
 
-  /** Returns false if the source has a store of another lineage, whose erasures do not apply. */
-  private boolean copyErasures(RestoreSource source, ErasureLedger ledger, Path scratch) {
+  private void copyErasures(RestoreSource source, ErasureLedger ledger, Path scratch) {
     log.info("Reading the erasures after the restored moment from {}", source.name());
     try {
       disk.createDirectories(scratch);
       var _ = source.copyTo(scratch);
-      return content.copyErasures(scratch, ledger);
+      content.copyErasures(scratch, ledger);
     } finally {
       disk.deleteTree(scratch);
     }

@@ -35,8 +35,8 @@ public interface RestoreSource {
    * @param time the time up to which the database contains every commit
    * @param warnings a sentence for each fault of the source, and another sentence if a fault
    *     prevented restoring the newest state
-   * @param laterErasures the last erasure of each store in the source, if it came after {@code
-   *     revision}; the newest first
+   * @param laterErasures the last erasure of each store of the same lineage in the source, if it
+   *     came after {@code revision}; the newest first
    */
   record Copy(
       String id,
