@@ -165,10 +165,11 @@ final class AdminIT {
     long good = client.put("moment", "good").revision();
     client.put("moment", "bad");
 
-    List<BackupInfo.Store> stores = admin.backups().stores();
+    BackupInfo.Store current =
+        admin.backups().stores().stream().filter(BackupInfo.Store::current).findAny().orElseThrow();
     RestoreReport restored = admin.restoreTo(HistoryPoint.of(good), null, admin.storeId());
-    assertThat(stores.getLast().storeId()).isEqualTo(first);
-    assertThat(stores.getLast().ranges().getFirst().fromRevision()).isLessThan(good);
+    assertThat(current.storeId()).isEqualTo(first);
+    assertThat(current.ranges().getFirst().fromRevision()).isLessThan(good);
     assertThat(restored.revision()).isEqualTo(good);
     assertThat(client.get("moment").map(VarveEntry::text)).contains("good");
 
