@@ -91,16 +91,17 @@ final class OldDiskTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void snapshot_doesNotOverwriteAWriteThatTheClusterLost(boolean areTimesPruned)
-      throws IOException {
+  @CsvSource({"false,PT0S", "true,PT0S", "true,PT1H"})
+  void snapshot_doesNotOverwriteAWriteThatTheClusterLost(
+      boolean areTimesPruned, Duration witnessClockAhead) throws IOException {
+    witness.setCommitTimesAhead(witnessClockAhead);
     loseAWrite(false, 5);
     Node next = restored.member().isLeader() ? absent : restored;
     cluster.leader().member().transferLeadershipTo(next.asMember().id()); // closes the segment
     await().atMost(TIMEOUT).until(next.member()::isLeader);
     next.put("y", "last");
     if (areTimesPruned) {
-      pruneTimes(next);
+      pruneTimes(next, witness.sessions().visible().value());
     }
     long index = next.replicated().position().flushAndPersist().entry().getIndex();
     var _ =
@@ -110,6 +111,20 @@ final class OldDiskTest {
             .join();
 
     assertWitnessLeavesAndKeepsTheWrite();
+  }
+
+  @Test
+  void nodeThatIsOnlyBehind_rejoins_althoughTheClusterHasPrunedItsTimes() {
+    absent.start();
+    cluster.leader().put("x", "later in the same term");
+    assertThat(absent.getCurrent("x")).isEqualTo("later in the same term");
+    long newest = absent.sessions().visible().value();
+    absent.stop();
+    pruneTimes(cluster.leader(), newest);
+
+    absent.start();
+
+    assertThat(absent.getCurrent("y")).isEqualTo("again");
   }
 
   @Test
@@ -125,8 +140,7 @@ final class OldDiskTest {
     }
   }
 
-  private void pruneTimes(Node leader) {
-    long lost = witness.sessions().visible().value();
+  private void pruneTimes(Node leader, long revision) {
     MvccStore store = leader.sessions().store();
     await()
         .atMost(TIMEOUT)
@@ -135,7 +149,7 @@ final class OldDiskTest {
               leader.put("y", "again");
               var _ = store.flush();
               leader.thinTimeIndex();
-              return store.replica().timeMsOf(lost) == 0;
+              return store.replica().timeMsOf(revision) == 0;
             });
   }
 

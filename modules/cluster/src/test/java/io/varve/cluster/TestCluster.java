@@ -104,6 +104,9 @@ final class TestCluster implements AutoCloseable {
     /** How much its clock is ahead. */
     private volatile Supplier<Duration> ahead = () -> Duration.ZERO;
 
+    /** How much the times of its commits are ahead. The other nodes are not told. */
+    private volatile Duration commitTimesAhead = Duration.ZERO;
+
     private Node(ClusterSettings settings, Path directory) {
       this.settings = settings;
       this.mvcc = MvccSettings.defaults(directory).with(MEMTABLE);
@@ -159,7 +162,7 @@ final class TestCluster implements AutoCloseable {
       return MvccStoreFactory.open(
           opened,
           of.with(new CommitLogOptions(of.logs().directory(), 1 << 20).with(store)),
-          InstantSource.system(),
+          () -> Instant.now().plus(commitTimesAhead),
           StoreId.of(1),
           listener,
           before);
@@ -175,6 +178,10 @@ final class TestCluster implements AutoCloseable {
 
     void setClockAhead(Duration ahead) {
       this.ahead = () -> ahead;
+    }
+
+    void setCommitTimesAhead(Duration ahead) {
+      commitTimesAhead = ahead;
     }
 
     void put(String key, String value) {

@@ -39,7 +39,8 @@ public final class DivergenceCheck implements LeaderRequestCheck {
    *    the last applied entry.
    *  - A restarted store is ahead of its last applied entry, a snapshot names no earlier entries,
    *    and a forgotten vote allows two leaders in one term. So each new leader is also asked when
-   *    it committed the newest revision of this store.
+   *    it committed the newest revision of this store. If the leader has pruned that time, the
+   *    first revision of its term is compared, because histories can part only there.
    *
    * Reads wait for that response. Entries wait only for a moment, because the leader may need
    * their acknowledgment before it can respond.
@@ -221,9 +222,25 @@ public final class DivergenceCheck implements LeaderRequestCheck {
     } else if (response < NOT_BEFORE) {
       divergence.compareWithEarliest(
           asked.revision, replica().timeMsOf(asked.revision), NOT_BEFORE - response);
+      response = compareTermStart(connections, source, asked.revision);
     }
     asked.responded.countDown();
     return response != UNDECIDED;
+  }
+
+  /**
+   * Compares the commit that began the term of {@code revision} in the cluster, and returns the
+   * response about that commit. Unlike the earliest possible time, this comparison does not rely on
+   * the clocks being right.
+   */
+  private long compareTermStart(PeerRegistry connections, RaftPeerId source, long revision) {
+    long start = connections.call(source, PeerCall.TERM_START, revision).join();
+    if (start == 0) {
+      return NOT_BEFORE;
+    }
+    long response = connections.call(source, PeerCall.COMMIT_TIME, start).join();
+    divergence.compare(start, exactTimeMsOf(start), response);
+    return response;
   }
 
   /**
@@ -252,7 +269,7 @@ public final class DivergenceCheck implements LeaderRequestCheck {
       boolean isCurrent = replica().applied().value() < revision && reads.awaitAsLeader();
       Replica replica = replica(); // the store may have been opened again
       if (replica.applied().value() >= revision) {
-        long timeMs = replica.timeMsOf(revision);
+        long timeMs = exactTimeMsOf(revision);
         return timeMs > 0
             ? timeMs
             : NOT_BEFORE - store.position().termStarts().earliestTimeMsOf(revision);
@@ -265,6 +282,17 @@ public final class DivergenceCheck implements LeaderRequestCheck {
       log.debug("The store is not open at the moment", e);
       return UNDECIDED;
     }
+  }
+
+  /** Responds to {@link PeerCall#TERM_START}. */
+  public long termStart(long revision) {
+    return store.position().termStarts().startOf(revision);
+  }
+
+  /** Returns the commit time of a revision of this store, or 0 if prune has removed that time. */
+  private long exactTimeMsOf(long revision) {
+    long timeMs = replica().timeMsOf(revision);
+    return timeMs > 0 ? timeMs : store.position().termStarts().timeMsOf(revision);
   }
 
   private Replica replica() {

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,16 @@ public final class TermStarts {
   public synchronized long earliestTimeMsOf(long revision) {
     Map.Entry<Long, Long> start = timesMs.floorEntry(revision);
     return start == null ? 0 : start.getValue();
+  }
+
+  /** Returns the last recorded start at or before {@code revision}; 0 if none is known. */
+  public synchronized long startOf(long revision) {
+    return Objects.requireNonNullElse(timesMs.floorKey(revision), 0L);
+  }
+
+  /** Returns the commit time of {@code revision} if it is a recorded start, and otherwise 0. */
+  public synchronized long timeMsOf(long revision) {
+    return timesMs.getOrDefault(revision, 0L);
   }
 
   /**
