@@ -9,6 +9,7 @@ import io.varve.backup.encryption.BackupEncryption;
 import io.varve.checkpoint.CheckpointEngine;
 import io.varve.checkpoint.CheckpointReader;
 import io.varve.checkpoint.CheckpointSettings;
+import io.varve.checkpoint.ErasureLookup;
 import io.varve.checkpoint.RestoreSource;
 import io.varve.cluster.ClusterNode;
 import io.varve.config.settings.BackupProperties;
@@ -64,6 +65,17 @@ final class BackupConfiguration {
     return source != null && ArchiveFile.isPath(source)
         ? new ArchiveFile(Path.of(source), new CheckpointReader(engine), backup.encryption())
         : null;
+  }
+
+  @Bean
+  ErasureLookup erasureLookup(
+      BackupProperties backup,
+      CheckpointSettings checkpoints,
+      CheckpointEngine engine,
+      InstantSource clock) {
+    return backup.isEnabled()
+        ? backup.toSettings(checkpoints.uploadDirectory()).location().erasures(engine, clock)
+        : ErasureLookup.NONE;
   }
 
   private static RestoreTarget target(@Nullable String text) {

@@ -4,6 +4,7 @@ import io.varve.checkpoint.CheckpointEngine;
 import io.varve.checkpoint.CheckpointManifest;
 import io.varve.checkpoint.CheckpointService;
 import io.varve.checkpoint.CheckpointSettings;
+import io.varve.checkpoint.ErasureLookup;
 import io.varve.checkpoint.RestoreSource;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.DesiredMembersFile;
@@ -69,14 +70,16 @@ final class CheckpointConfiguration {
       ObjectProvider<StoreManager> storeManager,
       CheckpointSettings settings,
       CheckpointEngine engine,
-      InstantSource clock) {
+      InstantSource clock,
+      ErasureLookup backupErasures) {
     SecureRandom random = new SecureRandom();
     return new CheckpointService(
         () -> storeManager.getObject().store(),
         settings,
         engine,
         clock,
-        () -> StoreId.of(random.nextLong()));
+        () -> StoreId.of(random.nextLong()),
+        backupErasures);
   }
 
   @Bean

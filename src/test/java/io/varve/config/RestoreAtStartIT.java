@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
 import io.varve.VarveApplication;
+import io.varve.backup.ContinuousBackup;
 import io.varve.checkpoint.Checkpoint;
 import io.varve.checkpoint.CheckpointManifest;
 import io.varve.checkpoint.CheckpointOrigin;
@@ -15,6 +16,7 @@ import io.varve.store.StoreManager;
 import io.varve.web.Api;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -112,6 +114,28 @@ final class RestoreAtStartIT {
     Files.delete(file);
     try (var context = start(empty, "--varve.restore=" + file)) {
       assertThat(api(context).get("/v1/kv/a").body()).isEqualTo("later");
+    }
+  }
+
+  @Test
+  void file_onAnEmptyDisk_losesTheValuesThatTheContinuousBackupKnowsAsErased() throws Exception {
+    Path file = temp.resolve("varve.tar");
+    String backupUrl = "--varve.backup.url=file:" + temp.resolve("bucket");
+    try (var context = start(backupUrl)) {
+      api(context).put("/v1/kv/kept", "saved");
+      api(context).put("/v1/kv/secret", "leaked");
+      Files.write(file, api(context).get("/v1/admin/backup").bytes());
+      var erasure = api(context).post("/v1/admin/erase", "{\"key\":\"secret\",\"all\":true}");
+      assertThat(erasure.status()).as(erasure.body()).isBetween(200, 202);
+      ContinuousBackup backup = context.getBean(ContinuousBackup.class);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> backup.catchUp() && !backup.location().list().getFirst().ranges().isEmpty());
+    }
+
+    try (var context = start(temp.resolve("empty"), "--varve.restore=" + file, backupUrl)) {
+      assertThat(api(context).get("/v1/kv/kept").body()).isEqualTo("saved");
+      assertThat(api(context).get("/v1/kv/secret").status()).isEqualTo(404);
     }
   }
 

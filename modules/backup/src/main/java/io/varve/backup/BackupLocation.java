@@ -2,6 +2,7 @@ package io.varve.backup;
 
 import io.varve.backup.encryption.BackupEncryption;
 import io.varve.checkpoint.CheckpointEngine;
+import io.varve.checkpoint.ErasureLookup;
 import io.varve.checkpoint.RestoreSource;
 import io.varve.model.StoreId;
 import java.net.URI;
@@ -237,6 +238,16 @@ public final class BackupLocation {
   public RestoreSource at(
       RestoreTarget target, long keepFreeBytes, CheckpointEngine engine, InstantSource clock) {
     return new BackupRestore(this, target, keepFreeBytes, engine, clock);
+  }
+
+  /** Returns the lookup of the erasures in this backup. Reads nothing yet. */
+  public ErasureLookup erasures(CheckpointEngine engine, InstantSource clock) {
+    var restore = new BackupRestore(this, new RestoreTarget.Newest(), 0, engine, clock);
+    return (lineageId, revision) -> {
+      try (ObjectStore objects = connect()) {
+        return restore.laterErasures(objects, catalogs(objects), lineageId, revision);
+      }
+    };
   }
 
   /** The URL, which has no credentials. */

@@ -100,9 +100,10 @@ record BackupRestore(
   }
 
   /**
-   * The other stores of the lineage count too, because one may have replaced the restored store.
+   * Returns the last erasure after {@code revision} of each store of a lineage. The other stores
+   * count too, because one of them may have replaced the restored store.
    */
-  private List<LaterErasure> laterErasures(
+  List<LaterErasure> laterErasures(
       ObjectStore objects, List<BackupCatalog> all, StoreId lineageId, long revision) {
     List<LaterErasure> found = new ArrayList<>();
     for (BackupCatalog store : all.reversed()) {

@@ -181,7 +181,8 @@ final class BackupFixture implements AutoCloseable {
             checkpointSettings(),
             ENGINE,
             clock,
-            () -> StoreId.of(IDS.incrementAndGet()));
+            () -> StoreId.of(IDS.incrementAndGet()),
+            location().erasures(ENGINE, clock));
     try {
       checkpoints.clearUnfinished();
       var restored =

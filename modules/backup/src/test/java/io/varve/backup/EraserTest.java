@@ -268,6 +268,27 @@ final class EraserTest {
         .contains(hasCheckpoint ? ERASED : MAY_BE_BACK);
   }
 
+  /** A checkpoint or a backup file takes the same path as this source, which knows no erasure. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void restoreOfAnOlderCopy_takesTheErasuresFromTheServersOwnBackup_orWarns(boolean isReachable)
+      throws IOException {
+    long leaked = backUpSecret();
+    Path older = temp.resolve("older");
+    FileUtils.copyDirectory(source.bucket.toFile(), older.toFile());
+    rotateAndErase();
+    Path ownBackup = isReachable ? source.bucket : Files.createFile(temp.resolve("no-directory"));
+
+    try (var target = new BackupFixture(temp.resolve("target"), ownBackup, clock)) {
+      var _ = target.restore(BackupLocation.of("file:" + older, null, null), leaked);
+
+      assertThat(target.warnings)
+          .filteredOn(warning -> warning.contains(ERASED) || warning.contains(MAY_BE_BACK))
+          .singleElement(STRING)
+          .contains(isReachable ? ERASED : MAY_BE_BACK);
+    }
+  }
+
   /** Version 0.4.0 has uploaded erasures without marks. */
   @Test
   void erasureWithoutAMark_isMarkedAfterTheNextStart() throws IOException {
@@ -403,7 +424,7 @@ final class EraserTest {
           .containsExactly(0, 2, 0);
     }
     assertThat(source.warnings)
-        .anyMatch(warning -> warning.contains("never had their values: secrets/own. "));
+        .anyMatch(warning -> warning.contains("when the range was last erased: secrets/own. "));
   }
 
   @Test

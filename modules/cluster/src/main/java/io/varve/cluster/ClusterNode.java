@@ -162,8 +162,9 @@ public final class ClusterNode implements AutoCloseable {
                 blocking(worker::preVote),
                 PeerCall.COMMIT_TIME,
                 blocking(revision -> reads.divergence().commitTime(revision, node, reads)),
- PeerCall.TERM_START,
- revision -> CompletableFuture.completedFuture(reads.divergence().termStart(revision)))));
+                PeerCall.TERM_START,
+                revision ->
+                    CompletableFuture.completedFuture(reads.divergence().termStart(revision)))));
     node.serve(forwarding.methods());
     node.serve(PeerClient.joinService(node::prepareToJoin));
     node.serve(parts.peerClient().handshakeService(this::handshake, parts.peers()::recordCaller));

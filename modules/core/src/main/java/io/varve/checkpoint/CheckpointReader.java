@@ -68,15 +68,12 @@ public final class CheckpointReader {
     return reading(database, storage -> new ErasureTable(storage).erasedTo());
   }
 
-  /** Adds the erasures of the store in {@code database} to a ledger of the same lineage. */
-  void copyErasures(Path database, ErasureLedger ledger) {
-    var _ =
-        reading(
-            database,
-            storage -> {
-              ledger.adopt(storage);
-              return true;
-            });
+  /**
+   * Adds the erasures of the store in {@code database} to a ledger. Returns false if that store has
+   * another lineage.
+   */
+  boolean copyErasures(Path database, ErasureLedger ledger) {
+    return reading(database, ledger::adopt);
   }
 
   /** The name of the log of the store in {@code database}, or null if it has none. */

@@ -12,6 +12,7 @@ import io.varve.mvcc.recovery.RestorePreparer;
 import io.varve.mvcc.recovery.WarningNames;
 import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.ErasureLedger;
+import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.StorageService;
 import io.varve.txn.coordination.RestoredJobs;
 import java.io.IOException;
@@ -55,6 +56,7 @@ final class CheckpointRestorer {
   private final CheckpointEngine engine;
   private final CheckpointReader content;
   private final Supplier<StoreId> newIds;
+  private final ErasureLookup backup;
   private final InstantSource clock;
   private final FileOperations disk;
 
@@ -69,12 +71,14 @@ final class CheckpointRestorer {
       CheckpointEngine engine,
       CheckpointReader content,
       Supplier<StoreId> newIds,
+      ErasureLookup backup,
       InstantSource clock,
       FileOperations disk) {
     this.dataDirectory = dataDirectory;
     this.engine = engine;
     this.content = content;
     this.newIds = newIds;
+    this.backup = backup;
     this.clock = clock;
     this.disk = disk;
   }
@@ -174,8 +178,11 @@ final class CheckpointRestorer {
       var ledger = new ErasureLedger(copy);
       // An earlier restore has dealt with the jobs of these erasures.
       Set<ErasureLedger.Known> settled = Set.copyOf(ledger.listLost());
-      adoptErasuresOfReplacedStore(ledger, warnings);
-      adoptLaterErasures(staged.laterErasures(), ledger, scratch, warnings);
+      List<RestoreSource.LaterErasure> later =
+          adoptErasuresOfReplacedStore(ledger, warnings)
+              ? staged.laterErasures()
+              : withErasuresOfOwnBackup(staged, new StoreMeta(copy).lineageId(), warnings);
+      adoptLaterErasures(later, ledger, scratch, warnings);
       hasErasures = !ledger.list().isEmpty();
       deadLetterErasedJobs(
           copy, ledger.listLost().stream().filter(not(settled::contains)).toList(), warnings);
@@ -208,17 +215,35 @@ final class CheckpointRestorer {
             + " once, run varve queue requeue NAME ID.");
   }
 
-  private void adoptErasuresOfReplacedStore(ErasureLedger ledger, List<String> warnings) {
+  /** Returns false if no store of the same lineage is replaced, or if that store is unreadable. */
+  private boolean adoptErasuresOfReplacedStore(ErasureLedger ledger, List<String> warnings) {
     Path database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
     try {
-      if (hasTables(database)) {
-        content.copyErasures(database, ledger);
-      }
+      return hasTables(database) && content.copyErasures(database, ledger);
     } catch (StoreException _) {
       warnings.add(
           "The erasures of the replaced store cannot be read, so erased values may be back. Repeat"
               + " the erasures that the audit log lists.");
+      return false;
     }
+  }
+
+  /** Returns the later erasures of the source, and those of this server's continuous backup. */
+  private List<RestoreSource.LaterErasure> withErasuresOfOwnBackup(
+      RestoreSource.Copy staged, StoreId lineageId, List<String> warnings) {
+    Map<String, RestoreSource.LaterErasure> bySource = new LinkedHashMap<>();
+    staged.laterErasures().forEach(later -> bySource.put(later.source().name(), later));
+    try {
+      backup
+          .after(lineageId, staged.revision().value())
+          .forEach(later -> bySource.putIfAbsent(later.source().name(), later));
+    } catch (StoreException e) {
+      warnings.add(
+          ("The erasures in the backup at varve.backup.url cannot be listed (%s), so erased values"
+                  + " and jobs may be back. Repeat the erasures that the audit log lists.")
+              .formatted(e.code()));
+    }
+    return List.copyOf(bySource.values());
   }
 
   /**
@@ -256,7 +281,7 @@ final class CheckpointRestorer {
     try {
       disk.createDirectories(scratch);
       var _ = source.copyTo(scratch);
-      content.copyErasures(scratch, ledger);
+      var _ = content.copyErasures(scratch, ledger);
     } finally {
       disk.deleteTree(scratch);
     }

@@ -88,7 +88,18 @@ public final class CheckpointService {
       CheckpointEngine engine,
       InstantSource clock,
       Supplier<StoreId> newIds) {
-    this(store, settings, engine, clock, newIds, FileOperations.REAL);
+    this(store, settings, engine, clock, newIds, ErasureLookup.NONE);
+  }
+
+  /** Creates a service whose restores also repeat the erasures that a continuous backup knows. */
+  public CheckpointService(
+      Supplier<MvccStore> store,
+      CheckpointSettings settings,
+      CheckpointEngine engine,
+      InstantSource clock,
+      Supplier<StoreId> newIds,
+      ErasureLookup backup) {
+    this(store, settings, engine, clock, newIds, backup, FileOperations.REAL);
   }
 
   CheckpointService(
@@ -97,6 +108,7 @@ public final class CheckpointService {
       CheckpointEngine engine,
       InstantSource clock,
       Supplier<StoreId> newIds,
+      ErasureLookup backup,
       FileOperations disk) {
     this.store = store;
     this.settings = settings;
@@ -106,7 +118,8 @@ public final class CheckpointService {
     this.content = new CheckpointReader(engine);
     this.verifier = new CheckpointVerifier(content);
     this.restorer =
-        new CheckpointRestorer(settings.dataDirectory(), engine, content, newIds, clock, disk);
+        new CheckpointRestorer(
+            settings.dataDirectory(), engine, content, newIds, backup, clock, disk);
   }
 
   /**

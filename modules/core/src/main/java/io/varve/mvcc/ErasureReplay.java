@@ -117,8 +117,8 @@ public final class ErasureReplay {
         "These keys may have a value that was erased: %s. Check them, and run varve erase again.");
     unseen.warn(
         warnings,
-        "These keys lie in an erased range, but stay, because the erasing store never had their"
-            + " values: %s. If they must go too, run varve erase again.");
+        "These keys lie in an erased range, but stay, because their values were not in the store"
+            + " when the range was last erased: %s. If they must go too, run varve erase again.");
     bystanders.warn(
         warnings, "These keys may have lost old versions that no erasure had removed: %s.");
     tags.warn(warnings, "These tags refuse the erased keys: %s.");

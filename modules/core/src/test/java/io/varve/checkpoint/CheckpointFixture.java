@@ -152,6 +152,7 @@ public final class CheckpointFixture implements StoreRestarter {
         engine,
         clock,
         () -> StoreId.of(ids.incrementAndGet()),
+        ErasureLookup.NONE,
         new FileOperations(listener));
   }
 

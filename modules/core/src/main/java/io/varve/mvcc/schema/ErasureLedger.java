@@ -103,20 +103,23 @@ public record ErasureLedger(StorageService storage) {
     rows.write();
   }
 
-  /** Adds the erasures of another store, if it has the same lineage. */
-  public void adopt(StorageService other) {
+  /** Adds the erasures of another store. Returns false if that store has another lineage. */
+  public boolean adopt(StorageService other) {
     var theirs = new StoreMeta(other);
-    if (theirs.storeId() != null && theirs.lineageId().equals(new StoreMeta(storage).lineageId())) {
-      var rows = new Rows(storage);
-      forEachRow(other, SPARED, rows::put);
-      forEachRow(other, ERASED, rows::put);
-      rows.write();
-      long flushed = VersionedKeyCodec.flushed(other);
-      new ErasureTable(other)
-          .list().stream()
-              .filter(erasure -> erasure.revision() <= flushed)
-              .forEach(erasure -> record(erasure, other, () -> {}));
+    if (theirs.storeId() == null
+        || !theirs.lineageId().equals(new StoreMeta(storage).lineageId())) {
+      return false;
     }
+    var rows = new Rows(storage);
+    forEachRow(other, SPARED, rows::put);
+    forEachRow(other, ERASED, rows::put);
+    rows.write();
+    long flushed = VersionedKeyCodec.flushed(other);
+    new ErasureTable(other)
+        .list().stream()
+            .filter(erasure -> erasure.revision() <= flushed)
+            .forEach(erasure -> record(erasure, other, () -> {}));
+    return true;
   }
 
   /** Returns the erasures, the oldest first, but none that a later erasure covers. */
