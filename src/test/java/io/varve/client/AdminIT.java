@@ -165,9 +165,10 @@ final class AdminIT {
     long good = client.put("moment", "good").revision();
     client.put("moment", "bad");
 
-    BackupInfo.Store current =
-        admin.backups().stores().stream().filter(BackupInfo.Store::current).findAny().orElseThrow();
+    List<BackupInfo.Store> stores = admin.backups().stores();
     RestoreReport restored = admin.restoreTo(HistoryPoint.of(good), null, admin.storeId());
+    BackupInfo.Store current =
+        stores.stream().filter(BackupInfo.Store::current).findAny().orElseThrow();
     assertThat(current.storeId()).isEqualTo(first);
     assertThat(current.ranges().getFirst().fromRevision()).isLessThan(good);
     assertThat(restored.revision()).isEqualTo(good);
