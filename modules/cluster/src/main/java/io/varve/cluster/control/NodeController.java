@@ -25,6 +25,9 @@ public final class NodeController {
    */
   private static final long RESTART_PAUSE_MS = 2_000;
 
+  /** How long the Raft server may take to stop or restart before each error in the log. */
+  private static final long RESTART_TIMEOUT_MS = 60_000;
+
   /** How long an elected node keeps its term after its store has refused to take writes. */
   private static final long ELECTED_TIMEOUT_MS = 400;
 
@@ -50,6 +53,7 @@ public final class NodeController {
   private MemberState state = MemberState.STARTING;
   private long enteredMs;
   private long restartAtMs;
+  private long restartReportedMs;
   private long ledTerm = -1;
   private long ledMs;
   private boolean hasLeft;
@@ -224,6 +228,16 @@ public final class NodeController {
       }
       restartAtMs = step.nowMs() + RESTART_PAUSE_MS;
       server.repeat(Task.RESTART_SERVER, 0);
+    } else if (hasLasted(RESTART_TIMEOUT_MS)
+        && step.nowMs() - Math.max(restartAtMs, restartReportedMs) >= RESTART_TIMEOUT_MS) {
+      restartReportedMs = step.nowMs();
+      step.log(
+          Level.ERROR,
+          "The Raft server of node %s has not restarted within %s s. Check the disk of"
+              + " varve.cluster.dir. If the disk responds, take a thread dump, restart the process,"
+              + " and report this error",
+          step.nodeId(),
+          RESTART_TIMEOUT_MS / 1000);
     }
   }
 

@@ -98,14 +98,18 @@
  *       be removed when {@code SegmentedRaftLogWorker.start} syncs the open segment.
  * </ul>
  *
- * <h2>{@code org.apache.ratis.util.AtomicFileOutputStream}</h2>
+ * <h2>{@code org.apache.ratis.util.AtomicFileOutputStream} and {@code AwaitToRun}</h2>
  *
- * <p>This class of Varve lies outside the package, because it must have the name of the class that
- * it hides. {@code RatisVersionCheck} verifies that Varve's class is the class that is loaded.
+ * <p>These classes of Varve lie outside the package, because they must have the names of the
+ * classes that they hide. {@code RatisVersionCheck} verifies that Varve's classes come first on the
+ * class path.
  *
  * <ul>
  *   <li>A full disk erases the term and the vote. Script {@code erases-its-vote-on-a-full-disk};
  *       {@code RaftMetadataTest}.
+ *   <li>Closing the log can deadlock with an eviction of its cache. No script; {@code
+ *       AwaitToRunTest}. The class can be removed when {@code SegmentedRaftLog.close} no longer
+ *       waits for the eviction under its lock.
  * </ul>
  *
  * <h2>Outside this package</h2>

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.event.Level;
 
 /** Tests single decisions. {@link ClusterSimulationTest} tests how they work together. */
 final class NodeControllerTest {
@@ -32,6 +33,22 @@ final class NodeControllerTest {
 
     node.health = Health.RUNNING;
     assertThat(node.tick(100)).isEqualTo(MemberState.ELECTED);
+  }
+
+  @Test
+  void serverThatDoesNotStop_isReportedOnceAMinute() {
+    node.health = Health.CLOSING;
+    List<Long> errors = new ArrayList<>();
+
+    for (long elapsedMs : new long[] {0, 59_000, 1_000, 59_000, 1_000}) {
+      node.tick(elapsedMs);
+      errors.add(
+          node.actions.stream()
+              .filter(each -> each instanceof Action.Log log && log.level() == Level.ERROR)
+              .count());
+    }
+
+    assertThat(errors).containsExactly(0L, 0L, 1L, 0L, 1L);
   }
 
   @ParameterizedTest
