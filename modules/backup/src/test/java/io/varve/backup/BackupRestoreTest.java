@@ -188,7 +188,8 @@ final class BackupRestoreTest {
     assertThat(target.warnings)
         .satisfiesExactly(
             first -> assertThat(first).contains("not the newest state", "reached revision 4"),
-            second -> assertThat(second).contains("ends at revision 2 and continues after 3"));
+            second -> assertThat(second).contains("ends at revision 2 and continues after 3"),
+            third -> assertThat(third).contains("no record of the erasures after revision 2"));
     assertThat(target.restore(source.location(), 1).value()).isOne();
     assertRefused(4, ErrorCode.BACKUP_NOT_FOUND, "revisions 1 to 2");
     assertThatThrownBy(() -> source.location().verify(_ -> {}))

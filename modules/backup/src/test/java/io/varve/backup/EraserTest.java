@@ -289,6 +289,23 @@ final class EraserTest {
     }
   }
 
+  @Test
+  void erasureThatNoBackupHas_causesAWarning_unlessTheReplacedStoreKnowsIt() {
+    long leaked = backUpSecret();
+    var _ = source.put(KEY.toString(), "rotated");
+    var _ = source.store().eraser().order(KeyRange.single(KEY));
+    String noRecord = "no record of the erasures after revision " + leaked;
+
+    try (var target = new BackupFixture(temp.resolve("target"), source.bucket, clock)) {
+      var _ = target.restore(source.location(), leaked);
+      assertThat(target.warnings).singleElement(STRING).contains(noRecord, "audit log");
+    }
+    var _ = source.restore(source.location(), leaked);
+    assertThat(source.warnings)
+        .anyMatch(warning -> warning.contains(ERASED))
+        .noneMatch(warning -> warning.contains(noRecord));
+  }
+
   /** Version 0.4.0 has uploaded erasures without marks. */
   @Test
   void erasureWithoutAMark_isMarkedAfterTheNextStart() throws IOException {

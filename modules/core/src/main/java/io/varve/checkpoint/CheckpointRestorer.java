@@ -179,7 +179,7 @@ final class CheckpointRestorer {
       // An earlier restore has dealt with the jobs of these erasures.
       Set<ErasureLedger.Known> settled = Set.copyOf(ledger.listLost());
       List<RestoreSource.LaterErasure> later =
-          adoptErasuresOfReplacedStore(ledger, warnings)
+          adoptErasuresOfReplacedStore(staged, ledger, warnings)
               ? staged.laterErasures()
               : withErasuresOfOwnBackup(staged, new StoreMeta(copy).lineageId(), warnings);
       adoptLaterErasures(later, ledger, scratch, warnings);
@@ -215,17 +215,28 @@ final class CheckpointRestorer {
             + " once, run varve queue requeue NAME ID.");
   }
 
-  /** Returns false if no store of the same lineage is replaced, or if that store is unreadable. */
-  private boolean adoptErasuresOfReplacedStore(ErasureLedger ledger, List<String> warnings) {
+  /**
+   * Warns and returns false if no store of the same lineage is replaced, or if that store is
+   * unreadable. Only that store knows all erasures; any backup may lack the latest ones.
+   */
+  private boolean adoptErasuresOfReplacedStore(
+      RestoreSource.Copy staged, ErasureLedger ledger, List<String> warnings) {
     Path database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
     try {
-      return hasTables(database) && content.copyErasures(database, ledger);
+      if (hasTables(database) && content.copyErasures(database, ledger)) {
+        return true;
+      }
+      warnings.add(
+          ("This disk has no record of the erasures after revision %s (%s), so the restore repeats"
+                  + " only the erasures that a continuous backup has recorded. If the audit log"
+                  + " lists a later erasure, repeat that erasure before you start the workers.")
+              .formatted(staged.revision(), staged.time()));
     } catch (StoreException _) {
       warnings.add(
           "The erasures of the replaced store cannot be read, so erased values may be back. Repeat"
               + " the erasures that the audit log lists.");
-      return false;
     }
+    return false;
   }
 
   /** Returns the later erasures of the source, and those of this server's continuous backup. */

@@ -9,7 +9,8 @@ import java.util.stream.Stream;
  * The result of a restore: the checkpoint, the new id of the store, and the restored revision. The
  * next commit gets a revision above {@code ceiling}.
  *
- * @param warnings see {@link RestoreSource.Copy#warnings}
+ * @param warnings the {@link RestoreSource.Copy#warnings warnings of the source}, and those about
+ *     queues and erasures
  */
 public record RestoredCheckpoint(
     String id, StoreId storeId, Revision revision, Revision ceiling, List<String> warnings) {

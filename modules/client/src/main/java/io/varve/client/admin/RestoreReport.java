@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param revision the revision whose state the store now has
  * @param replacedCheckpoint the id of the checkpoint in which the server saved the replaced store;
  *     null if no such checkpoint was needed, or if a forced restore could not create it
- * @param warnings descriptions of any damage that the restore found in the backup, which also say
- *     whether the newest state was lost because of the damage
+ * @param warnings sentences for the operator: about damage in the backup, about jobs that may run
+ *     again, and about erasures that the restore may have missed
  * @param json the complete JSON response of the server, including the fields that this record does
  *     not expose
  */
