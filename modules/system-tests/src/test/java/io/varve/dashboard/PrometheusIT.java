@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -46,6 +47,9 @@ final class PrometheusIT {
   private static final int SCRAPES = WRITE ? 120 : 30;
 
   private static final int THREADS = 4;
+
+  /** A picture shows the server at full speed; in a build a few rounds move every metric. */
+  private static final int ROUNDS_PER_TURN = WRITE ? 1_000_000 : 2 * THREADS;
 
   private @Nullable ServerProcess server;
   private @Nullable PrometheusProcess started;
@@ -95,6 +99,7 @@ final class PrometheusIT {
   private static void work(WatchedLoad load, PrometheusProcess prometheus) throws Exception {
     load.hold();
     AtomicBoolean enough = new AtomicBoolean();
+    Semaphore rounds = new Semaphore(0, true);
     try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
       List<Future<?>> workers =
           IntStream.range(0, THREADS)
@@ -103,12 +108,14 @@ final class PrometheusIT {
                       threads.submit(
                           () -> {
                             for (int round = 0; !enough.get(); round++) {
+                              rounds.acquireUninterruptibly();
                               load.round(thread, round);
                             }
                           }))
               .toList();
       try {
         for (int turn = 0; scrapes(prometheus) < SCRAPES; turn++) {
+          rounds.release(ROUNDS_PER_TURN);
           load.useChain();
           load.useEtcd();
           load.flush();
@@ -122,6 +129,7 @@ final class PrometheusIT {
         var _ = load.begin(); // stays open, and so keeps prune from going on
       } finally {
         enough.set(true);
+        rounds.release(THREADS);
       }
       for (Future<?> worker : workers) {
         worker.get(1, TimeUnit.MINUTES);
