@@ -21,11 +21,13 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.logging.Level;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
 import org.openqa.selenium.By;
 import org.openqa.selenium.ElementNotInteractableException;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
+import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
@@ -170,18 +172,32 @@ final class Browser implements AutoCloseable {
 
   /** Waits until the page has {@code text}. */
   void awaitText(String text) {
-    await()
-        .atMost(ServerProcess.PATIENCE)
-        .pollDelay(Duration.ZERO)
-        .ignoreException(StaleElementReferenceException.class)
-        .untilAsserted(() -> assertThat(text()).contains(text));
+    awaitPage().untilAsserted(() -> assertThat(text()).contains(text));
   }
 
   /** Waits until the page no longer has {@code text}. */
   void awaitNoText(String text) {
-    await()
-        .atMost(ServerProcess.PATIENCE)
+    awaitPage()
+        .pollDelay(Duration.ofMillis(100))
         .untilAsserted(() -> assertThat(text()).doesNotContain(text));
+  }
+
+  /** Waits for a condition of a page that may change, or be replaced, while it is looked at. */
+  private static ConditionFactory awaitPage() {
+    return await()
+        .atMost(ServerProcess.PATIENCE)
+        .pollDelay(Duration.ZERO)
+        .ignoreExceptionsMatching(Browser::isPageChanging);
+  }
+
+  private static boolean isPageChanging(Throwable failure) {
+    return switch (failure) {
+      case StaleElementReferenceException _, ElementNotInteractableException _ -> true;
+      // ChromeDriver 156 reports an element of a page that is being replaced as an unknown error.
+      case WebDriverException e ->
+          String.valueOf(e.getRawMessage()).contains("does not belong to the document");
+      default -> false;
+    };
   }
 
   /** Clicks what has this name, be it a button, a link, an option, or a row of a tree. */
@@ -196,14 +212,7 @@ final class Browser implements AutoCloseable {
   }
 
   private void click(By by) {
-    await()
-        .atMost(ServerProcess.PATIENCE)
-        .pollDelay(Duration.ZERO)
-        .ignoreExceptionsMatching(
-            e ->
-                e instanceof StaleElementReferenceException
-                    || e instanceof ElementNotInteractableException)
-        .untilAsserted(() -> find(by).click());
+    awaitPage().untilAsserted(() -> find(by).click());
   }
 
   /** Clicks the first element of a CSS selector. */
@@ -256,10 +265,7 @@ final class Browser implements AutoCloseable {
   }
 
   private WebElement find(By by) {
-    return await()
-        .atMost(ServerProcess.PATIENCE)
-        .pollDelay(Duration.ZERO)
-        .ignoreException(StaleElementReferenceException.class)
+    return awaitPage()
         .until(
             () -> driver.findElements(by).stream().filter(WebElement::isDisplayed).findFirst(),
             Optional::isPresent)
