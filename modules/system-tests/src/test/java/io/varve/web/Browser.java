@@ -25,6 +25,7 @@ import org.awaitility.core.ConditionFactory;
 import org.openqa.selenium.By;
 import org.openqa.selenium.ElementNotInteractableException;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.NoSuchElementException;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebDriverException;
@@ -193,6 +194,7 @@ final class Browser implements AutoCloseable {
   private static boolean isPageChanging(Throwable failure) {
     return switch (failure) {
       case StaleElementReferenceException _, ElementNotInteractableException _ -> true;
+      case NoSuchElementException _ -> true; // a page that has begun to load has no body yet
       // ChromeDriver 156 reports an element of a page that is being replaced as an unknown error.
       case WebDriverException e ->
           String.valueOf(e.getRawMessage()).contains("does not belong to the document");
