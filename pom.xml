@@ -13,7 +13,7 @@
 
   <groupId>io.varve</groupId>
   <artifactId>varve-parent</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Varve parent</name>

@@ -2,8 +2,8 @@ apiVersion: v2
 name: varve
 description: Transactional multi-version key-value store over HTTP on embedded RocksDB
 type: application
-version: 0.5.0
-appVersion: "0.5.0"
+version: 0.6.0-SNAPSHOT
+appVersion: "0.6.0-SNAPSHOT"
 # persistentVolumeClaimRetentionPolicy is on by default from here; the suffix lets builds of vendors in.
 kubeVersion: ">=1.27.0-0"
 keywords:

@@ -26,7 +26,7 @@
     <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve-spring-boot-starter</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0-SNAPSHOT</version>
     </dependency>
     <!-- For /actuator/health and /actuator/info. -->
     <dependency>
@@ -69,7 +69,7 @@
     <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve-testcontainers</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
