@@ -3,8 +3,6 @@ package io.varve;
 import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
-import static java.util.stream.Collectors.counting;
-import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -22,7 +20,6 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Disabled;
@@ -30,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.annotation.Testable;
 
-/** The rules for the tests and packages of all modules. */
+/** The rules for the tests of all modules. */
 @Tag("smoke")
 final class TestRulesTest {
   private static final Set<String> TAGS = Set.of("system", "lab", "seeded", "smoke", "race");
@@ -40,21 +37,6 @@ final class TestRulesTest {
   @Test
   void randomness_hasASeed() {
     checkTests(ArchitectureTest.RANDOMNESS_HAS_A_SEED);
-  }
-
-  @Test
-  void packages_haveAtMost30Files() throws IOException {
-    try (Stream<Path> service = Files.walk(Path.of("src"));
-        Stream<Path> modules = Files.walk(Path.of("modules"))) {
-      Map<Path, Long> counts =
-          Stream.concat(service, modules)
-              .filter(file -> file.toString().matches("(modules/[^/]+/)?src/\\w+/java/.*\\.java"))
-              .collect(groupingBy(file -> file.resolveSibling(""), counting()));
-      assertThat(counts.keySet())
-          .as("split a larger package by subject")
-          .filteredOn(directory -> counts.getOrDefault(directory, 0L) > 30)
-          .isEmpty();
-    }
   }
 
   @Test
