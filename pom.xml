@@ -17,7 +17,7 @@
   <packaging>pom</packaging>
 
   <name>Varve parent</name>
-  <description>The modules of Varve and the build rules that they share; see docs/adr/0018</description>
+  <description>The modules of Varve and the build rules that they share; see docs/design.md</description>
   <url>${varve.url}</url>
   <inceptionYear>2026</inceptionYear>
   <licenses>

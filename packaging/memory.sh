@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Fits the JVM of a server to one number: VARVE_MEMORY, or the memory of the container or the machine if that is less.
 # Both bin/varve of the archive and that of the image read this file. The server sizes its caches and limits itself.
-# See docs/adr/0038.
+# See docs/internals/service.md.
 
 # Sets `memory_mib`, to 0 if it is not known. The argument is a Java, which knows the limit of a container or a unit.
 find_memory() {

@@ -522,8 +522,7 @@ final class ArchitectureTest {
             .matching(ROOT + ".(**)")
             .should()
             .beFreeOfCycles()
-            // VarveClient hands out the types of all its packages, and these use its values (ADR
-            // 55).
+            // VarveClient hands out the types of all its packages, and these use its values.
             .ignoreDependency(inLayers("client"), inLayers("client"))
             .because("packages in a cycle are one package"));
   }
@@ -544,7 +543,7 @@ final class ArchitectureTest {
             .because("an operation has one meaning, which ConditionalTxn defines"));
   }
 
-  /** The etcd API owns a range, which it writes through a session of its own (ADR 32). */
+  /** The etcd API owns a range, which it writes through a session of its own. */
   @Test
   void dataApi_reachesTheStoreOnlyThroughTheBeans() {
     check(

@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import jdk.management.VirtualThreadSchedulerMXBean;
 
 /**
- * Lets a virtual thread wait briefly without sleeping, if that delays no other thread (ADR 27). If
- * all carriers are busy, the thread yields to the queued threads. If it is the only running thread,
- * it polls. Thread-safe.
+ * Lets a virtual thread wait briefly without sleeping, if that delays no other thread. If all
+ * carriers are busy, the thread yields to the queued threads. If it is the only running thread, it
+ * polls. Thread-safe.
  */
 public final class BusyWait {
   /**

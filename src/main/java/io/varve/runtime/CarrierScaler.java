@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 import jdk.management.VirtualThreadSchedulerMXBean;
 
 /**
- * Sets how many platform threads carry virtual threads (ADR 27).
+ * Sets how many platform threads carry virtual threads (see docs/internals/service.md).
  *
  * <p>Short requests are cheapest with one carrier for each processor, since carriers then rarely
  * sleep. But a native call or a computation keeps its carrier, so two such calls could hold up all

@@ -1,6 +1,6 @@
 /**
- * Shared requests: one HTTP request that carries several calls of the API. See ADR 37, and
- * docs/reference/client-protocol.md for the bytes.
+ * Shared requests: one HTTP request that carries several calls of the API. See
+ * docs/internals/clients.md, and docs/reference/client-protocol.md for the bytes.
  */
 @NullMarked
 package io.varve.web.calls;

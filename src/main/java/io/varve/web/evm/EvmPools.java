@@ -13,7 +13,8 @@ import java.util.function.Supplier;
  *
  * <p>A contract may run for seconds and cannot be split into steps. In a shared pool, a contract
  * would hold up the scans and the large writes of the store. Contracts therefore have two pools of
- * their own, so that read-only calls cannot hold up transactions either. See docs/adr/0010.
+ * their own, so that read-only calls cannot hold up transactions either. See
+ * docs/internals/service.md.
  */
 public final class EvmPools implements AutoCloseable {
   private final Bulkheads bulkheads;

@@ -14,7 +14,7 @@ public final class KeyParser {
    * refused, encoded or not, and the response names the form that carries every key.
    *
    * An encoded slash is the exception: in the last part of a path, which is a key with slashes, it means
-   * the same with and without a proxy that decodes it (ADR 11). So the rules are for the decoded key.
+   * the same with and without a proxy that decodes it. So the rules are for the decoded key.
    */
 
   /** The suffix of the resources whose keys are in base64url. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The header by which a client library names a write, so that it runs once. A client makes one call
  * at a time in each of its slots, and the server keeps only the record of a slot's latest call. The
- * slots are those of NFSv4.1 (RFC 8881, section 2.10.6); see ADR 36.
+ * slots are those of NFSv4.1 (RFC 8881, section 2.10.6); see docs/internals/clients.md.
  *
  * @param sequence the number of the call in its slot, which only rises
  */

@@ -14,9 +14,9 @@ import java.io.IOException;
 import org.springframework.stereotype.Component;
 
 /**
- * Lets a client stop a request that has no call id, after the client has given that request up (ADR
- * 45). The request names an idempotency key, and runs only while that key has no record. Because
- * the request holds the key's claim, no record can be stored until the request has ended.
+ * Lets a client stop a request that has no call id, after the client has given that request up. The
+ * request names an idempotency key, and runs only while that key has no record. Because the request
+ * holds the key's claim, no record can be stored until the request has ended.
  */
 @Component
 public final class FenceKeyFilter implements ApiFilter {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A virtual thread that computes keeps its carrier to the end, and there is one carrier per
  * processor, so a few scans would hold up every write and every probe. Threads of a pool share the
  * processors with the carriers, and the operating system schedules them fairly. Tasks take turns:
- * long work is split into many tasks. See docs/adr/0010.
+ * long work is split into many tasks. See docs/internals/service.md.
  */
 public final class WorkPools implements AutoCloseable {
   /** A body or a response above this size is parsed, written and hashed on a pool. */

@@ -30,7 +30,8 @@ import org.springframework.web.util.pattern.PathPatternParser;
 /**
  * Serves every {@link DataCall}, which it finds by a lookup of method and path. All other requests
  * go on to Spring MVC, including requests that must be refused for their method or media types. The
- * routes are Spring MVC's own mappings, so both agree with the OpenAPI document. See ADR 24.
+ * routes are Spring MVC's own mappings, so both agree with the OpenAPI document. See
+ * docs/internals/service.md.
  */
 @Component
 public final class DataCallRouter implements ApiFilter, SmartInitializingSingleton {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Waits a moment for a connection's next request, before it returns the connection to Tomcat's
- * poller. That saves four system calls and two changes of thread (ADR 27). Also applies the {@link
+ * poller. That saves four system calls and two changes of thread. Also applies the {@link
  * ConnectionShares} to its port.
  */
 public final class KeepAliveProtocol extends Http11NioProtocol {

@@ -50,7 +50,7 @@ public record WriteRules(
    * Prune. Writers can add history faster than prune removes it. Above the size limit of history,
    * the bytes written in a second are therefore limited, and the limit halves whenever the backlog
    * doubles. Writes are not refused, and wait only in proportion to their size, because a backlog also arises when
-   * the size limit is lowered, and a light load must not suffer from that (ADR 56).
+   * the size limit is lowered, and a light load must not suffer from that.
    */
   private static final int CLEAR_NUMERATOR = 5;
   private static final int CLEAR_DENOMINATOR = 4;

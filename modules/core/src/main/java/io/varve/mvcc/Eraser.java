@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Orders erasures, and removes the erased versions from the database and the commit log of one
- * store. Thread-safe; one thread at a time calls {@link #advance}. See ADR 40.
+ * store. Thread-safe; one thread at a time calls {@link #advance}. See docs/internals/storage.md.
  */
 public final class Eraser {
   /*

@@ -29,8 +29,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names states of prefixes, and keeps them until their tags are deleted (ADR 50). A tag is a {@link
- * Hold} that keeps no other keys and no commit log, and delays no erasure. Thread-safe.
+ * Names states of prefixes, and keeps them until their tags are deleted (see
+ * docs/internals/storage.md). A tag is a {@link Hold} that keeps no other keys and no commit log,
+ * and delays no erasure. Thread-safe.
  */
 public final class Tags {
   private static final int MAX_TAGS = 4096;

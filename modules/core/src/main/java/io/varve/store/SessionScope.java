@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 
 /**
  * Selects the session that {@link MvccTransactionManager} and the {@link StorageService} bean use,
- * so that a request sees one store from its start to its end (ADR 44). Thread-safe.
+ * so that a request sees one store from its start to its end (see docs/design.md). Thread-safe.
  *
  * <p>A thread that is not {@linkplain #binding bound} uses the session that is open at each call. A
  * bound thread is refused once its session has ended, and never reaches the next session through

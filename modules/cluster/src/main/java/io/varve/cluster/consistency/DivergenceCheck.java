@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class DivergenceCheck implements LeaderRequestCheck {
   /*
    * Raft guarantees that, unless a node has forgotten what it acknowledged, as after a restore of
-   * its disk. Two checks find the broken guarantee (ADR 46):
+   * its disk. Two checks find the broken guarantee:
    *
    *  - Terms never decrease along a log, so each entry that a request names can be compared with
    *    the last applied entry.

@@ -14,7 +14,8 @@ import org.slf4j.event.Level;
 
 /**
  * Makes all decisions of a node: its state, forming, membership, elections, handover, repair and
- * shutdown (ADR 51). The same steps with the same seed give the same results. Not thread-safe.
+ * shutdown (see docs/internals/cluster.md). The same steps with the same seed give the same
+ * results. Not thread-safe.
  *
  * <p>The controller sees only samples, so no acknowledged write depends on it. {@code
  * ReplicatedStore} checks the term again when the store begins to lead, and for each entry.

@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Invariant:</b> a request that may change the term, the vote, the log or the members holds
  * one lock from before Ratis checks the request until its effects are on disk. Ratis itself checks
- * under its own lock and acts after releasing it. ADR 35 shows why the invariant is sufficient.
+ * under its own lock and acts after releasing it. docs/internals/cluster.md shows why the invariant
+ * is sufficient.
  *
  * <p>Two kinds of request do not wait for the lock, because they change none of that state: a
  * pre-vote, and a heartbeat of a term that this node is known to have reached.

@@ -1,8 +1,8 @@
 /**
  * Varve's corrections of Apache Ratis 3.3.0. {@link
  * io.varve.cluster.corrections.CorrectedRaftServer} installs them, and refuses any other version of
- * Ratis. ADR 35 has the reasoning, and {@code docs/internals/ratis-reports.md} has a report to the
- * Ratis project for each fault.
+ * Ratis. docs/internals/cluster.md has the reasoning, and {@code docs/internals/ratis-reports.md}
+ * has a report to the Ratis project for each fault.
  *
  * <p>Each item names a fault, the script {@code findings/ratis-*.sh} that shows the fault on plain
  * Ratis, and the test that fails without the correction. <b>To upgrade Ratis</b>, run each script

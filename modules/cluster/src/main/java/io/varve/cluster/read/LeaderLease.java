@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Confirms that no later leader has changed any store. The response of a majority is reused for
  * {@link #DURATION}, counted from when the request was sent; {@link LeaseExpiryWait} keeps all
- * nodes from applying the entries of a later leader for that long. See docs/adr/0019. Thread-safe.
+ * nodes from applying the entries of a later leader for that long. See docs/internals/cluster.md.
+ * Thread-safe.
  */
 final class LeaderLease {
   /**

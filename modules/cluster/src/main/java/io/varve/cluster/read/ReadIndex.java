@@ -18,7 +18,7 @@ import org.apache.ratis.server.RaftServer;
 /**
  * Finds the index up to which a node must have applied the log for a linearizable read: section 6.4
  * of Ongaro, "Consensus: Bridging Theory and Practice". Varve does not rely on the linearizable
- * reads of Ratis; see docs/adr/0019. Thread-safe.
+ * reads of Ratis; see docs/internals/cluster.md. Thread-safe.
  */
 public final class ReadIndex {
   private static final CompletableFuture<Long> UNKNOWN = CompletableFuture.completedFuture(NONE);

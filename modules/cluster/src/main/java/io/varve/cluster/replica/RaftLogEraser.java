@@ -34,7 +34,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  *
  * <p>Ratis deletes only whole segments that are closed, and closes a segment only when it is full
  * or a new term begins. After an erasure, the leader therefore appends enough empty entries to fill
- * a segment (ADR 40).
+ * a segment.
  */
 public final class RaftLogEraser {
   private static final int PADDING_BYTES = 1 << 20;

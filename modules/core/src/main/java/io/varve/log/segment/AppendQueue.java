@@ -32,7 +32,7 @@ final class AppendQueue {
 
   /**
    * How long a sync is delayed while requests are waiting for a processor. The commits of those
-   * requests then share the sync, which saves the processor time of further syncs (ADR 27).
+   * requests then share the sync, which saves the processor time of further syncs.
    */
   private static final long COMMIT_DELAY_NANOS = 200_000;
 

@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Summarizes numbers that belong to keys in a bounded number of ranges (ADR 50). While the keys are
- * few, each has its own range. Beyond that, ranges are joined where the keys are many, so that the
- * gaps between prefixes stay. Not thread-safe.
+ * Summarizes numbers that belong to keys in a bounded number of ranges. While the keys are few,
+ * each has its own range. Beyond that, ranges are joined where the keys are many, so that the gaps
+ * between prefixes stay. Not thread-safe.
  */
 public final class RangeSummary {
   /* The summary is a list of bounds, and to join two ranges is to drop a bound. The branches of the trie of the bounds share the budget fairly. Each keeps at least its first and its last bound, so a million keys in one branch never reach into the gap next to that branch. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Distributes the versions of one flush between the current table and the history, and moves the
- * versions that they replace to the history (ADR 47). Each writer is used by one thread.
+ * versions that they replace to the history. Each writer is used by one thread.
  */
 final class FlushIngestion {
   /** Growth for which a flush does not look at the free space; the disk's reserve covers it. */

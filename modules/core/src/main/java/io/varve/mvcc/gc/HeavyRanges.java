@@ -23,9 +23,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the ranges that fill the history, so that its size limit spares the other keys (ADR 50).
- * Each store measures its own history, by a scan before each cut. Used by one maintenance thread.
- * It has one row in {@code meta}, with fields of {@link FieldWriter}:
+ * Finds the ranges that fill the history, so that its size limit spares the other keys. Each store
+ * measures its own history, by a scan before each cut. Used by one maintenance thread. It has one
+ * row in {@code meta}, with fields of {@link FieldWriter}:
  *
  * <pre>
  * prune-heavy | list of the cutoffs by size that were measured for | list of the heavy ranges |

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the live keys of an older store to the current table, in steps, while the store serves (ADR
- * 47). A kill loses at most one step. Used by one maintenance thread.
+ * Moves the live keys of an older store to the current table, in steps, while the store serves. A
+ * kill loses at most one step. Used by one maintenance thread.
  */
 public final class TableConversion {
   private static final Logger log = LoggerFactory.getLogger(TableConversion.class);

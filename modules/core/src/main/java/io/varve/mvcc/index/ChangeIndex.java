@@ -21,9 +21,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the index that has an entry for each flushed version, grouped by revision (ADR 48).
- * Prune, diffs and the log of a range read it with an {@link IndexReader}. Used by one maintenance
- * thread at a time.
+ * Maintains the index that has an entry for each flushed version, grouped by revision (see
+ * docs/internals/storage.md). Prune, diffs and the log of a range read it with an {@link
+ * IndexReader}. Used by one maintenance thread at a time.
  */
 public final class ChangeIndex {
 

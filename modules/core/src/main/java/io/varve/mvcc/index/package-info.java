@@ -1,4 +1,4 @@
-/** The change index, which tells which keys the flushed commits have changed (ADR 48). */
+/** The change index, which tells which keys the flushed commits have changed. */
 @NullMarked
 package io.varve.mvcc.index;
 

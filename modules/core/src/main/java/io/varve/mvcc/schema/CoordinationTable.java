@@ -27,8 +27,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of locks and queues, which have no versions and belong to no user key (ADR 49). Reads
- * see all ordered commits, whether visible or not. Thread-safe.
+ * The rows of locks and queues, which have no versions and belong to no user key. Reads see all
+ * ordered commits, whether visible or not. Thread-safe.
  *
  * <p>Flushed rows lie in {@link ColumnFamily#CURRENT}, and are ingested with the flushed revision:
  *

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers which versions each erasure has removed, so that a restore can remove them from an
- * older copy of the store (ADR 50). One thread at a time writes. Rows in {@code meta}, with fields
- * of {@link FieldWriter}:
+ * older copy of the store (see docs/internals/storage.md). One thread at a time writes. Rows in
+ * {@code meta}, with fields of {@link FieldWriter}:
  *
  * <pre>
  * erased/ revision, 8 bytes         | range | last superseding revision | flag: the spared are known

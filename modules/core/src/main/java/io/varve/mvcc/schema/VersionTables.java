@@ -16,9 +16,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the flushed versions of a store, which lie in the current table and in the history (ADR
- * 47). All iterators show rows in the layout of {@link VersionedKeyCodec}. Thread-safe; one thread
- * at a time changes the tables.
+ * Reads the flushed versions of a store, which lie in the current table and in the history (see
+ * docs/internals/storage.md). All iterators show rows in the layout of {@link VersionedKeyCodec}.
+ * Thread-safe; one thread at a time changes the tables.
  */
 public final class VersionTables {
   /*

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** The locks and queues of one open store (ADR 49). Thread-safe. */
+/** The locks and queues of one open store (see docs/design.md). Thread-safe. */
 public final class Coordinator {
 
   private static final int SWEPT_PER_COMMIT = 250;

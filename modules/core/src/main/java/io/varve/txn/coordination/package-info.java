@@ -1,4 +1,4 @@
-/** Locks and queues: their rows, their leases, and the requests that wait for them (ADR 49). */
+/** Locks and queues: their rows, their leases, and the requests that wait for them. */
 @NullMarked
 package io.varve.txn.coordination;
 

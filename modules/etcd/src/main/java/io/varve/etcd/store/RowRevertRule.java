@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a revert write the rows that puts and deletes of the etcd API would write. A revert never
- * changes leases, so their deadlines in the heap stay valid. See ADR 41.
+ * changes leases, so their deadlines in the heap stay valid. See docs/internals/etcd-and-evm.md.
  */
 public record RowRevertRule(RowLayout layout) implements RevertRule {
   /**

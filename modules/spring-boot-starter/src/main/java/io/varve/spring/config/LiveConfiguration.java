@@ -33,7 +33,8 @@ import org.springframework.core.env.PropertySource;
 
 /**
  * Keeps one rule: after a change, the running application has what a new instance would have.
- * Otherwise it rejects the change, or names what needs a restart. See ADR 54. Thread-safe.
+ * Otherwise it rejects the change, or names what needs a restart. See docs/internals/clients.md.
+ * Thread-safe.
  */
 final class LiveConfiguration implements SmartLifecycle {
   private static final Log log = LogFactory.getLog(LiveConfiguration.class);

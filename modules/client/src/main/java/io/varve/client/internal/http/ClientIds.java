@@ -21,11 +21,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each write a <em>call id</em>, by which the server recognizes a retry of that write (ADR
- * 36). A call id consists of a client id that the server has issued, the number of a slot, and a
- * sequence number. A <em>slot</em> is a reusable number that only one write uses at a time. The
- * server keeps only the response to the latest call of each slot, so the number of idempotency
- * records equals the peak number of concurrent writes. Thread-safe.
+ * Gives each write a <em>call id</em>, by which the server recognizes a retry of that write (see
+ * docs/internals/clients.md). A call id consists of a client id that the server has issued, the
+ * number of a slot, and a sequence number. A <em>slot</em> is a reusable number that only one write
+ * uses at a time. The server keeps only the response to the latest call of each slot, so the number
+ * of idempotency records equals the peak number of concurrent writes. Thread-safe.
  */
 final class ClientIds {
   /**

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Aborts the exchanges that wait for a silent node of a cluster, so that their calls and streams
- * continue on another node (ADR 45). Thread-safe.
+ * continue on another node (see docs/internals/clients.md). Thread-safe.
  */
 final class FailureDetector {
   /*

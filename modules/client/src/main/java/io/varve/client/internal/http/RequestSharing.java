@@ -14,7 +14,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines concurrent calls into shared requests (ADR 37). Thread-safe.
+ * Combines concurrent calls into shared requests (see docs/internals/clients.md). Thread-safe.
  *
  * <p>Reads and commits use separate lanes, and each lane has two permits. A call that gets a permit
  * is sent immediately by its own thread. The other calls wait in a queue, and are sent together

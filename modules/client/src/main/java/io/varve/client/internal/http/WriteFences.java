@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps a write that the client has given up from taking effect after a later write (ADR 45).
- * Thread-safe.
+ * Keeps a write that the client has given up from taking effect after a later write (see
+ * docs/internals/clients.md). Thread-safe.
  *
  * <p>A <em>fence</em> is an empty transaction with the call id of the given-up write. The server
  * runs only one request for each call id. Once the fence has a response, the write therefore has
