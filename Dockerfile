@@ -2,21 +2,21 @@
 #
 #   ./mvnw -DskipTests package && docker build -t varve .
 #
-# BUILD_IMAGE has a JDK 25 with jlink, RUNTIME_IMAGE is a Debian or Ubuntu with glibc. docker/base-images makes both
+# BUILD_IMAGE has a JDK 25 with jlink, RUNTIME_IMAGE is a Debian or Ubuntu with glibc. packaging/image/base-images makes both
 # where no registry can be reached. Plain instructions only, so that every builder reads it, also one without BuildKit.
-# See docs/operate/deployment.md, and docker/RATIONALE.md for why it is as it is.
+# See docs/operate/deployment.md, and packaging/image/README.md for why it is as it is.
 ARG BUILD_IMAGE=eclipse-temurin:25-jdk
 ARG RUNTIME_IMAGE=debian:bookworm-slim
 
 FROM ${BUILD_IMAGE} AS build
 WORKDIR /build
-COPY docker/make-runtime docker/make-application ./
+COPY packaging/image/make-runtime packaging/image/make-application ./
 RUN ./make-runtime /opt/java
 COPY target/varve-*.jar varve.jar
 RUN ./make-application varve.jar /out
 
 FROM ${RUNTIME_IMAGE}
-COPY docker/prepare-system /tmp/
+COPY packaging/image/prepare-system /tmp/
 RUN /tmp/prepare-system && rm /tmp/prepare-system
 
 ENV LANG=C.UTF-8 \
@@ -31,8 +31,8 @@ ENV LANG=C.UTF-8 \
 COPY --from=build /opt/java /opt/java
 COPY --from=build /out/native /opt/varve/native
 COPY --from=build /out/dependencies /opt/varve
-COPY docker/bin packaging/memory.sh /opt/varve/bin/
-COPY docker/jvm.options /opt/varve/
+COPY packaging/image/bin packaging/memory.sh /opt/varve/bin/
+COPY packaging/image/jvm.options /opt/varve/
 COPY --from=build /out/application /opt/varve
 # Fewer rounds make the build quicker, and a server slower in its first seconds.
 ARG TRAINING_ROUNDS=20000

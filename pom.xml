@@ -116,6 +116,8 @@
     <!-- A module that has tests with the tag "race" sets this to ${skipTests}. -->
     <varve.races.skip>true</varve.races.skip>
     <skipTests>false</skipTests>
+    <!-- The profiles for named tests set a phase, in which the names are checked. -->
+    <varve.test-names.phase>none</varve.test-names.phase>
   </properties>
 
   <dependencyManagement>
@@ -198,6 +200,17 @@
               <failIfNoMatch>false</failIfNoMatch>
             </configuration>
           </execution>
+          <!-- Ant cannot read the session, so this copies the list of its modules into a property. -->
+          <execution>
+            <id>list-modules</id>
+            <phase>${varve.test-names.phase}</phase>
+            <goals><goal>regex-property</goal></goals>
+            <configuration>
+              <name>varve.modules</name>
+              <value>modules ${session.projects}</value>
+              <regex>^modules</regex>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -224,7 +237,7 @@
           <forkCount>${varve.test.processes}</forkCount>
           <runOrder>alphabetical</runOrder>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <!-- A test named by -Dtest is in one module only. -->
+          <!-- A test named by -Dtest is in one module only. The execution "test-names" checks the name instead. -->
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <systemPropertyVariables>
             <varve.tier>${varve.tier}</varve.tier>
@@ -290,6 +303,7 @@
               <include>src/*/java/**/*.java</include>
               <include>modules/*/src/*/java/**/*.java</include>
               <include>packaging/*.java</include>
+              <include>.mvn/*.java</include>
               <include>samples/*/src/*/java/**/*.java</include>
             </includes>
             <googleJavaFormat>
@@ -298,6 +312,34 @@
             </googleJavaFormat>
           </java>
         </configuration>
+      </plugin>
+      <!-- In the first module of a build, refuses a name in -Dtest or -Dit.test that matches no test. -->
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-names</id>
+            <phase>${varve.test-names.phase}</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target xmlns:if="ant:if">
+                <property name="it.test" value="none"/>
+                <condition property="first">
+                  <matches string="${varve.modules}" pattern="^[^,]*:${project.artifactId}:"/>
+                </condition>
+                <java if:set="first" sourcefile="${maven.multiModuleProjectDirectory}/.mvn/CheckTestNames.java"
+                      fork="true" failonerror="true" logError="true" outputproperty="unknown">
+                  <arg value="${varve.modules}"/>
+                  <arg value="${test}"/>
+                  <arg value="${it.test}"/>
+                </java>
+                <fail if:set="first" message="No test of this build is named ${unknown}. Check the spelling, and whether -pl or -P leaves out its module.">
+                  <condition><length string="${unknown}" when="greater" length="0"/></condition>
+                </fail>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
     <pluginManagement>
@@ -487,6 +529,7 @@
       <activation><property><name>test</name></property></activation>
       <properties>
         <varve.tags>any() | none()</varve.tags>
+        <varve.test-names.phase>validate</varve.test-names.phase>
       </properties>
     </profile>
     <profile>
@@ -494,7 +537,8 @@
       <activation><property><name>it.test</name></property></activation>
       <properties>
         <varve.tags>any() | none()</varve.tags>
-        <test>no-unit-test</test>
+        <varve.test-names.phase>validate</varve.test-names.phase>
+        <test>none</test>
       </properties>
     </profile>
 

@@ -110,5 +110,4 @@ nav:
           - docs/internals/alert-drill.md
       - Bugs:
           - docs/internals/bugs-found.md
-          - findings/README.md
-          - docs/internals/ratis-reports.md
+          - modules/cluster/ratis-faults/README.md

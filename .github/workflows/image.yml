@@ -4,7 +4,7 @@ name: image
 on:
   workflow_call:
   pull_request:
-    paths: [Dockerfile, .dockerignore, "docker/**", packaging/build.xml, packaging/memory.sh, pom.xml, src/pom.xml, .github/workflows/image.yml]
+    paths: [Dockerfile, .dockerignore, "packaging/image/**", packaging/build.xml, packaging/memory.sh, pom.xml, src/pom.xml, .github/workflows/image.yml]
   workflow_dispatch:
 
 permissions:

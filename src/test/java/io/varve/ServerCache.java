@@ -103,7 +103,7 @@ final class ServerCache {
    * tier it is a node of a cluster, so that the cache has the classes of Ratis too.
    */
   private static void train(Path directory) throws IOException, InterruptedException {
-    // As docker/bin/train-cache does; other collectors can read what this one writes.
+    // As packaging/image/bin/train-cache does; other collectors can read what this one writes.
     List<String> options = List.of("-XX:+UseG1GC", "-XX:AOTCacheOutput=" + AOT_CACHE);
     List<String> command = ServerProcess.commandWithoutCache(options);
     String[] settings = WITH_CLUSTER ? ServerProcess.clusterOfOne() : new String[0];

@@ -28,7 +28,7 @@ import org.springframework.util.FileSystemUtils;
 /**
  * Starts a server, sends it the usual requests, and stops it. From that run, the server's JVM makes
  * its AOT cache: the loaded classes (JEP 483) and the profiles of hot methods (JEP 515). {@code
- * packaging/varve} and {@code docker/bin/train-cache} run this class.
+ * packaging/varve} and {@code packaging/image/bin/train-cache} run this class.
  *
  * <p>The server is another process, so that its profiles contain no client code. It listens on
  * loopback, and has a temporary store and working directory. The caller clears the environment.

@@ -75,7 +75,7 @@ final class ReleaseLabIT {
     run(gpg, "--batch", "--passphrase", "", "--quick-generate-key", KEY, "ed25519", "sign");
     List<String> command = new ArrayList<>(List.of("env", "GNUPGHOME=" + keyring));
     command.add("PATH=" + Path.of(helm).getParent() + File.pathSeparator + System.getenv("PATH"));
-    // docker/base-images makes these two images where no registry can be reached.
+    // packaging/image/base-images makes these two images where no registry can be reached.
     if (!run(docker, "images", "--quiet", "varve-jdk:25").isEmpty()) {
       command.addAll(List.of("BUILD_IMAGE=varve-jdk:25", "RUNTIME_IMAGE=varve-debian:12"));
     }

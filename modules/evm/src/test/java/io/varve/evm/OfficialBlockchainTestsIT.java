@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,28 +23,24 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Runs Ethereum's official blockchain tests through the store. {@code
- * -Dvarve.evm.blockchain-tests=FILE} names another archive of them.
+ * Runs Ethereum's official blockchain tests through the store. It reads the {@code .json} files of
+ * a folder {@code blockchain_tests}, in the directory of {@link OfficialFixtures} or in a {@code
+ * .tar.xz} or {@code .tar.gz} there.
  */
 @Tag("system")
 final class OfficialBlockchainTestsIT {
-  private static final String OWN_ARCHIVE = "modules/evm/fixtures/eest-5.4.0.tar.xz";
+  private final Map<String, Integer> passed = new TreeMap<>();
+  private final List<String> failures = new ArrayList<>();
 
   @Test
   @SuppressWarnings("SystemOut") // the counts belong in the report of the build
   void everyCase_passes(@TempDir Path directory) throws IOException {
-    Path file = Path.of(System.getProperty("varve.evm.blockchain-tests", OWN_ARCHIVE));
-    Map<String, Integer> passed = new TreeMap<>();
-    List<String> failures = new ArrayList<>();
+    Path fixtures = OfficialFixtures.directory();
     try (var store = new TestChain(directory);
-        var archive =
-            new TarArchiveInputStream(
-                new XZInputStream(new BufferedInputStream(Files.newInputStream(file))))) {
-      for (var entry = archive.getNextEntry(); entry != null; entry = archive.getNextEntry()) {
-        if (entry.getName().matches(".*blockchain_tests/.*\\.json")) {
-          JsonMapper.shared()
-              .readTree(archive.readAllBytes())
-              .forEachEntry((name, test) -> run(store, name, test, passed, failures));
+        Stream<Path> files = Files.walk(fixtures, FileVisitOption.FOLLOW_LINKS)) {
+      for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+        try (var in = new BufferedInputStream(Files.newInputStream(file))) {
+          read(store, file.toString(), in);
         }
       }
     }
@@ -50,12 +50,27 @@ final class OfficialBlockchainTestsIT {
     assertThat(passed).containsKeys("Cancun", "Prague", "Osaka");
   }
 
-  private static void run(
-      TestChain store,
-      String name,
-      JsonNode test,
-      Map<String, Integer> passed,
-      List<String> failures) {
+  private void read(TestChain store, String file, InputStream in) throws IOException {
+    if (file.endsWith(".tar.xz")) {
+      readArchive(store, new XZInputStream(in));
+    } else if (file.endsWith(".tar.gz")) {
+      readArchive(store, new GZIPInputStream(in));
+    } else if (file.matches(".*blockchain_tests/.*\\.json")) {
+      JsonMapper.shared()
+          .readTree(in.readAllBytes())
+          .forEachEntry((name, test) -> run(store, name, test));
+    }
+  }
+
+  private void readArchive(TestChain store, InputStream in) throws IOException {
+    try (var archive = new TarArchiveInputStream(in)) {
+      for (var entry = archive.getNextEntry(); entry != null; entry = archive.getNextEntry()) {
+        read(store, entry.getName(), archive);
+      }
+    }
+  }
+
+  private void run(TestChain store, String name, JsonNode test) {
     if (!BlockchainFixture.isSupported(test)) {
       passed.merge("(not run)", 1, Integer::sum);
       return;

@@ -23,7 +23,8 @@ final class SmokeScriptTest {
     try {
       String url = "http://localhost:" + server.getAddress().getPort();
 
-      int status = new ProcessBuilder("bash", "docker/bin/smoke-test", url).start().waitFor();
+      int status =
+          new ProcessBuilder("bash", "packaging/image/bin/smoke-test", url).start().waitFor();
 
       assertThat(methods).containsExactly("GET", "GET", "PUT");
       assertThat(status).isNotZero();

@@ -23,7 +23,7 @@ final class VarveImage {
   /** The label {@code org.opencontainers.image.version} of {@link #ofNextVersion}. */
   static final String NEXT_VERSION = "next";
 
-  /** As {@code docker/base-images} makes them, where no registry can be reached. */
+  /** As {@code packaging/image/base-images} makes them, where no registry can be reached. */
   private static final String LOCAL_BUILD_IMAGE = "varve-jdk:25";
 
   private static final String LOCAL_RUNTIME_IMAGE = "varve-debian:12";
@@ -88,8 +88,8 @@ final class VarveImage {
     if (!ended || process.exitValue() != 0) {
       String log = Files.readString(LOG, StandardCharsets.UTF_8);
       throw new ImageUnavailableException(
-          "The image cannot be built; where no registry can be reached, docker/base-images makes"
-              + " what it is built on. It ended with: "
+          "The image cannot be built; where no registry can be reached, packaging/image/base-images"
+              + " makes what it is built on. It ended with: "
               + log.substring(Math.max(0, log.length() - LAST_CHARACTERS)));
     }
   }

@@ -1,13 +1,13 @@
 /**
  * Varve's corrections of Apache Ratis 3.3.0. {@link
  * io.varve.cluster.corrections.CorrectedRaftServer} installs them, and refuses any other version of
- * Ratis. docs/internals/cluster.md has the reasoning, and {@code docs/internals/ratis-reports.md}
- * has a report to the Ratis project for each fault.
+ * Ratis. docs/internals/cluster.md has the reasoning, and {@code
+ * modules/cluster/ratis-faults/README.md} has a report to the Ratis project for each fault.
  *
- * <p>Each item names a fault, the script {@code findings/ratis-*.sh} that shows the fault on plain
- * Ratis, and the test that fails without the correction. <b>To upgrade Ratis</b>, run each script
- * with the new version. A script fails once its fault is gone. A correction can be removed when its
- * script fails and its test passes without it.
+ * <p>Each item names a fault, the script in that directory that shows the fault on plain Ratis, and
+ * the test that fails without the correction. <b>To upgrade Ratis</b>, run each script with the new
+ * version. A script fails once its fault is gone. A correction can be removed when its script fails
+ * and its test passes without it.
  *
  * <h2>{@code SerialRequestHandler}</h2>
  *

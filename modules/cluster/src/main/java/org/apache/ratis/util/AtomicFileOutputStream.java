@@ -18,8 +18,8 @@ import java.nio.file.StandardOpenOption;
  * <p>This class hides the class of Ratis 3.3.0 with the same name, and has the members that Ratis
  * uses. The class of Ratis puts its temporary file in place even if writing the file has failed. A
  * full disk therefore erases the term and the vote of a node, which then cannot start; see
- * findings/ratis-erases-its-vote-on-a-full-disk.sh. Ratis has no way to plug in another writer.
- * Delete this class once Ratis is fixed.
+ * modules/cluster/ratis-faults/erases-its-vote-on-a-full-disk.sh. Ratis has no way to plug in
+ * another writer. Delete this class once Ratis is fixed.
  */
 public final class AtomicFileOutputStream extends FilterOutputStream
     implements RatisVersionCheck.Shadowing {

@@ -2,14 +2,15 @@ package io.varve.evm.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.evm.OfficialFixtures;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs Ethereum's official state tests: those in {@code modules/evm/fixtures}, or those that {@code
- * -Dvarve.evm.tests=DIR} names. See {@link StateSuite} for the files.
+ * Runs Ethereum's official state tests: those that {@link OfficialFixtures} locates. See {@link
+ * StateSuite} for the files.
  */
 @Tag("system")
 final class OfficialStateTestsIT {
@@ -19,7 +20,7 @@ final class OfficialStateTestsIT {
   @Test
   @SuppressWarnings("SystemOut") // the counts belong in the report of the build
   void everyCase_passes(@TempDir Path directory) throws Exception {
-    Path tests = Path.of(System.getProperty("varve.evm.tests", "modules/evm/fixtures"));
+    Path tests = OfficialFixtures.directory();
 
     String report = PlainJvm.run(directory, HEAP_MEGABYTES, StateSuite.class, tests.toString());
 
