@@ -5,6 +5,7 @@ import io.varve.log.file.DiskLogDirectory;
 import io.varve.log.file.LogDirectory;
 import io.varve.log.file.LogFiles;
 import io.varve.log.segment.LogSettings;
+import io.varve.migration.Migrations;
 import io.varve.model.PathRedactor;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
@@ -104,7 +105,12 @@ final class StoreCheck {
     return e;
   }
 
-  private MvccStore open(StorageService storage) {
+  private MvccStore open(RocksDbStorageService storage) {
+    Migrations.requireReadable(
+        storage,
+        StoreErrors.unavailable(
+            "The log of this store has an older format, and can be checked only after an upgrade."
+                + " Start the server on the store once."));
     MvccListener warnings =
         new MvccListener() {
           @Override

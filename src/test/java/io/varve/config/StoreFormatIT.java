@@ -7,6 +7,7 @@ import io.varve.VarveApplication;
 import io.varve.checkpoint.CheckpointOrigin;
 import io.varve.checkpoint.CheckpointService;
 import io.varve.checkpoint.ForeignCheckpoints;
+import io.varve.mvcc.schema.StoreFormat;
 import io.varve.storage.rocksdb.ForeignStores;
 import io.varve.store.StoreManager;
 import io.varve.testing.FreePorts;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -38,9 +39,7 @@ import org.springframework.util.FileSystemUtils;
 @ExtendWith(OutputCaptureExtension.class)
 @Timeout(120)
 final class StoreFormatIT {
-  private static final String OLD_STORE =
-      "The store has format version 2; this program knows version 10. Open it once with Varve"
-          + " 0.2.0";
+  private static final String OLD_STORE = "The store has format version 1; this program knows";
 
   /** Has a store with one key and a checkpoint of it. Tests work on copies. */
   @TempDir private static Path original;
@@ -58,23 +57,20 @@ final class StoreFormatIT {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "1, Open it once with Varve 0.2.0",
-    "2, Open it once with Varve 0.2.0",
-    "11, Run the version of Varve that wrote it"
-  })
-  void store_ofAnotherFormat(int format, String remedy, CapturedOutput output) throws Exception {
+  @ValueSource(ints = {1, StoreFormat.NEWEST + 1})
+  void store_ofAnotherFormat(int format, CapturedOutput output) throws Exception {
     ForeignStores.write(data.resolve("db"), format);
     leaveUnfinishedFiles();
 
     assertRefused(
         output,
-        "The store has format version " + format + "; this program knows version 10. " + remedy);
+        "The store has format version %s; this program knows version %s. Run the version of Varve"
+            .formatted(format, StoreFormat.NEWEST));
   }
 
   @Test
   void store_ofAClusterNode(CapturedOutput output) throws Exception {
-    ForeignStores.write(data.resolve("db"), 2);
+    ForeignStores.write(data.resolve("db"), 1);
     leaveUnfinishedFiles();
 
     assertRefused(
@@ -87,8 +83,8 @@ final class StoreFormatIT {
 
   @Test
   void store_inTheMiddleOfARestore(CapturedOutput output) throws Exception {
-    ForeignStores.write(data.resolve("db.old"), 2);
-    ForeignStores.write(data.resolve("restore.ready"), 2);
+    ForeignStores.write(data.resolve("db.old"), 1);
+    ForeignStores.write(data.resolve("restore.ready"), 1);
 
     assertRefused(output, OLD_STORE);
   }
@@ -147,16 +143,16 @@ final class StoreFormatIT {
   @Test
   void checkpoint_atTheStart(CapturedOutput output) throws Exception {
     String id = checkpoint();
-    ForeignCheckpoints.convert(data.resolve("checkpoints").resolve(id), 2);
+    ForeignCheckpoints.convert(data.resolve("checkpoints").resolve(id), 1);
 
-    assertRefused(output, "Checkpoint " + id + " has format version 2", "--varve.restore=" + id);
+    assertRefused(output, "Checkpoint " + id + " has format version 1", "--varve.restore=" + id);
   }
 
   @Test
   void checkpointAndStore_atTheStart(CapturedOutput output) throws Exception {
     String id = checkpoint();
-    ForeignCheckpoints.convert(data.resolve("checkpoints").resolve(id), 2);
-    ForeignStores.write(data.resolve("db"), 2);
+    ForeignCheckpoints.convert(data.resolve("checkpoints").resolve(id), 1);
+    ForeignStores.write(data.resolve("db"), 1);
     leaveUnfinishedFiles();
 
     assertRefused(output, OLD_STORE, "--varve.restore=" + id);
@@ -167,7 +163,7 @@ final class StoreFormatIT {
     try (var context = start()) {
       StoreManager sessions = context.getBean(StoreManager.class);
       var session = sessions.current();
-      for (int format : List.of(1, 2, 11)) {
+      for (int format : List.of(1, StoreFormat.NEWEST + 1)) {
         String id = context.getBean(CheckpointService.class).create(CheckpointOrigin.MANUAL).id();
         ForeignCheckpoints.convert(data.resolve("checkpoints").resolve(id), format);
         api(context).put("/v1/kv/k", "after " + id);
@@ -178,7 +174,7 @@ final class StoreFormatIT {
           assertThat(refused.status()).as(refused.body()).isEqualTo(409);
           assertThat(refused.json().get("code").asString()).isEqualTo("UNKNOWN_FORMAT");
           assertThat(refused.json().get("detail").asString())
-              .contains(id, "format version " + format, format < 3 ? "0.2.0" : "that wrote it");
+              .contains(id, "format version " + format, "that wrote it");
         }
 
         assertThat(listing(data.resolve("checkpoints"))).isEqualTo(before);

@@ -160,7 +160,7 @@ final class ProblemExamples implements ProblemCatalog {
       case STORAGE_IO -> StoreErrors.io("append to the log", "No space left on device", null);
       case INTERNAL_ERROR -> StoreErrors.internal("handle the request", null);
       case NOT_A_VARVE_STORE -> StoreErrors.notAVarveStore(DIRECTORY, "it holds other files.");
-      case UNKNOWN_FORMAT -> StoreErrors.unknownCheckpointFormat("20261124T101500Z-r42", 2, 4);
+      case UNKNOWN_FORMAT -> StoreErrors.unknownCheckpointFormat("20261124T101500Z-r42", 12, 10);
       case STORE_LOCKED -> StoreErrors.storeLocked(DIRECTORY, null);
       case DATA_DIRECTORY_NOT_WRITABLE -> StoreErrors.notWritable(DIRECTORY, null);
       case UNAUTHENTICATED -> AccessErrors.unauthenticated();

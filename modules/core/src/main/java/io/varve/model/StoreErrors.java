@@ -321,32 +321,22 @@ public final class StoreErrors {
 
   /** The store has format version {@code found}, and this program reads {@code known}. */
   public static StoreException unknownFormat(int found, int known) {
-    String remedy =
-        isUpgradable(found)
-            ? "Open it once with Varve 0.2.0, which upgrades it."
-            : "Run the version of Varve that wrote it.";
     return error(
         ErrorCode.UNKNOWN_FORMAT,
-        "The store has format version %s; this program knows version %s. %s"
-            .formatted(found, known, remedy),
+        ("The store has format version %s; this program knows version %s. Run the version of Varve"
+                + " that wrote it.")
+            .formatted(found, known),
         context("found", found, "known", known));
   }
 
   /** A checkpoint has format version {@code found}, and this program reads {@code known}. */
   public static StoreException unknownCheckpointFormat(String id, int found, int known) {
-    String remedy =
-        isUpgradable(found)
-            ? "Restore it with Varve 0.2.0, which upgrades the restored store."
-            : "Restore it with the version of Varve that wrote it.";
     return error(
         ErrorCode.UNKNOWN_FORMAT,
-        "Checkpoint %s has format version %s; this program knows version %s. %s"
-            .formatted(id, found, known, remedy),
+        ("Checkpoint %s has format version %s; this program knows version %s. Restore it with the"
+                + " version of Varve that wrote it.")
+            .formatted(id, found, known),
         Map.of("checkpoint", id));
-  }
-
-  private static boolean isUpgradable(int format) {
-    return format == 1 || format == 2;
   }
 
   public static StoreException storeLocked(String directory, @Nullable Throwable cause) {

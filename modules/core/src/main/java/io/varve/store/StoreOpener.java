@@ -4,6 +4,7 @@ import io.varve.backpressure.WriteAdmission;
 import io.varve.checkpoint.DataDirectoryRestore;
 import io.varve.checkpoint.InPlaceRestore;
 import io.varve.log.LogReplication;
+import io.varve.migration.Migrations;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
@@ -78,9 +79,12 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
     }
     try {
       return MvccStoreFactory.open(
-          settings.acceptDataLoss()
-              ? RocksDbStorageService.openAcceptingLoss(engine)
-              : RocksDbStorageService.open(engine),
+          Migrations.run(
+              settings.acceptDataLoss()
+                  ? RocksDbStorageService.openAcceptingLoss(engine)
+                  : RocksDbStorageService.open(engine),
+              settings,
+              clock),
           settings,
           clock,
           StoreId.of(new SecureRandom().nextLong()),
@@ -139,16 +143,17 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
   }
 
   /**
-   * Opens the store read-only. Throws {@code reason} if there is no store yet, or if commits in the
-   * heap would be lost.
+   * Opens the store read-only. Throws {@code reason} if there is no store yet, if commits in the
+   * heap would be lost, or if commits can be read only after a migration.
    */
   private MvccStore openReadOnly(
       MvccListener listener, @Nullable ReopenState before, StoreException reason) {
     boolean mustWrite = before != null && before.hasCommits();
-    StorageService unchanged = mustWrite ? null : RocksDbStorageService.openUnchanged(engine);
+    var unchanged = mustWrite ? null : RocksDbStorageService.openUnchanged(engine);
     if (unchanged == null) {
       throw reason;
     }
+    Migrations.requireReadable(unchanged, reason);
     return MvccStoreFactory.openReadOnly(unchanged, settings, clock, listener, before, reason);
   }
 

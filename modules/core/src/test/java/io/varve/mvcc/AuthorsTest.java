@@ -83,14 +83,15 @@ final class AuthorsTest extends CrashFixture {
 
   @Test
   void commitWithoutAttribution_addsNoRow_andKeepsTheFormat() {
-    OlderStores.setFormat(storage(), StoreFormat.OLDEST);
+    OlderStores.setFormat(storage(), StoreFormat.LOG_FILES);
     endProcess();
     open();
     commit(null);
     store().flush();
 
     assertThat(hasRows()).isFalse();
-    assertThat(new StoreFormat(new StoreMeta(storage())).version()).isEqualTo(StoreFormat.OLDEST);
+    assertThat(new StoreFormat(new StoreMeta(storage())).version())
+        .isEqualTo(StoreFormat.LOG_FILES);
     commit(AL);
     assertThat(new StoreFormat(new StoreMeta(storage())).version()).isEqualTo(6);
   }

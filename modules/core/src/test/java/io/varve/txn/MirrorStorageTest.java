@@ -72,7 +72,7 @@ final class MirrorStorageTest {
                   CommitLogOptions.in(directory.resolve("n" + nodes.size())).with(new Cluster()))
               : alone;
       nodes.add(this);
-      OlderStores.setFormat(InMemoryStorageService.over(engine), StoreFormat.OLDEST);
+      OlderStores.setFormat(InMemoryStorageService.over(engine), StoreFormat.LOG_FILES);
       open();
     }
 

@@ -122,12 +122,12 @@ final class RenewalTest {
     manager.close();
     try (var storage =
         RocksDbStorageService.open(RocksDbSettings.defaults(directory.resolve("db")))) {
-      OlderStores.setFormat(storage, StoreFormat.OLDEST);
+      OlderStores.setFormat(storage, StoreFormat.LOG_FILES);
     }
     open();
     commit(view -> view.put(KEY, Value.wrap(new byte[1024], null)));
     touch(LATER_MS);
-    assertThat(format("before")).isEqualTo(StoreFormat.OLDEST);
+    assertThat(format("before")).isEqualTo(StoreFormat.LOG_FILES);
 
     commit(view -> view.put(KEY, Value.wrap(new byte[1025], null)));
     touch(LATER_MS);

@@ -145,7 +145,7 @@ public final class LogRecordCodec {
    * Decodes the log record that fills {@code record}. Throws {@code STORAGE_CORRUPTED} if the bytes
    * are not a valid record.
    */
-  static LogRecord read(long revision, ByteBuffer record) {
+  public static LogRecord read(long revision, ByteBuffer record) {
     try {
       Head head = head(revision, record);
       LogRecord logged =

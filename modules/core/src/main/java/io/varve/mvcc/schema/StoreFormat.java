@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreFormat {
   /** The oldest version that this program reads. */
-  public static final int OLDEST = 3;
+  public static final int OLDEST = 2;
+
+  /** The version that keeps the commit log in files of its own. */
+  public static final int LOG_FILES = 3;
 
   /** The version that adds renewals. */
   private static final int RENEWALS = 4;

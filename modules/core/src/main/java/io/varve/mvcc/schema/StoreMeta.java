@@ -280,6 +280,10 @@ public record StoreMeta(StorageService storage) {
   public void resetForRestore(
       StoreId id, LostRevisions gone, long sinceMs, Hold hold, @Nullable String replacedLog) {
     StorageBatch rows = withoutLog(gone.upTo().value(), replacedLog);
+    if (format() < StoreFormat.LOG_FILES) {
+      // The log inside the copy may have later commits, which must not be replayed.
+      put(rows, StoreFormat.key(), StoreFormat.row(StoreFormat.LOG_FILES));
+    }
     put(rows, LINEAGE_ID_KEY, ascii(lineageId().text()));
     put(rows, STORE_ID_KEY, ascii(id.text()));
     put(rows, RESTORED_KEY, longs(gone.above().value()));

@@ -27,13 +27,16 @@ import org.rocksdb.SstFileMetaData;
 /**
  * An open database with its column families and the options for writing their SST files. Its native
  * objects belong to the handles it was opened with.
+ *
+ * @param retired the handle of {@link RocksDbDirectory#UNUSED_FAMILY}, or null if there is none
  */
 record RocksDbDatabase(
     RocksDB db,
     RocksDbHandles handles,
     Cache cache,
     Map<ColumnFamily, ColumnFamilyHandle> families,
-    Map<ColumnFamily, RocksDbIngest.Target> ingestTargets) {
+    Map<ColumnFamily, RocksDbIngest.Target> ingestTargets,
+    @Nullable ColumnFamilyHandle retired) {
   private static final int LEVELS = 7;
 
   static RocksDbDatabase open(
@@ -84,7 +87,8 @@ record RocksDbDatabase(
               new SstWriter.Format(files, fileSystem, options.sstTargetBytes()),
               ingestion));
     }
-    return new RocksDbDatabase(db, handles, cache, families, targets);
+    ColumnFamilyHandle retired = index < opened.size() ? opened.get(index) : null;
+    return new RocksDbDatabase(db, handles, cache, families, targets, retired);
   }
 
   ColumnFamilyHandle family(ColumnFamily family) {

@@ -23,9 +23,8 @@ import org.rocksdb.RocksDBException;
  */
 record RocksDbDirectory(Path path) {
   /**
-   * A column family that Varve 0.2.0 may have left in a store that it upgraded. The column family
-   * is never read or written, but RocksDB opens a database for writing only with all of its column
-   * families.
+   * A column family that an older store has until a migration drops it. RocksDB opens a database
+   * for writing only with all of its column families.
    */
   static final String UNUSED_FAMILY = "log";
 

@@ -33,6 +33,12 @@ final class RocksDbHandles {
     return handle;
   }
 
+  /** Closes {@code handle} before the other objects. It must not be in use. */
+  void closeEarly(AbstractNativeReference handle) {
+    newestFirst.remove(handle);
+    NativeLeakDetector.close(handle);
+  }
+
   /** Closes all objects even if some fail, and throws the first failure. Idempotent. */
   void close() throws RocksDBException {
     RocksDBException failure = null;

@@ -1,5 +1,7 @@
 package io.varve.storage.rocksdb;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
@@ -287,9 +289,39 @@ public final class RocksDbStorageService implements StorageService {
   @Override
   public StorageIterator iterate(
       ColumnFamily family, byte @Nullable [] from, byte @Nullable [] to) {
-    ColumnFamilyHandle handle = database.family(family);
+    return iterate(database.family(family), from, to);
+  }
+
+  private StorageIterator iterate(
+      ColumnFamilyHandle handle, byte @Nullable [] from, byte @Nullable [] to) {
     return openGuarded(
         entry -> new RocksDbIterator(db, handle, options.read(), from, to, barrier, entry, damage));
+  }
+
+  /** Whether the database has the column family that only a migration reads. */
+  public boolean hasRetiredFamily() {
+    ColumnFamilyHandle retired = database.retired();
+    return retired != null && retired.isOwningHandle();
+  }
+
+  /** Opens a cursor over the {@link #hasRetiredFamily retired column family}, which must exist. */
+  public StorageIterator iterateRetiredFamily() {
+    return iterate(requireNonNull(database.retired()), null, null);
+  }
+
+  /**
+   * Drops the {@link #hasRetiredFamily retired column family}, durably, and deletes its files. The
+   * column family must exist, and no other thread may use the database yet.
+   */
+  public void dropRetiredFamily() {
+    ColumnFamilyHandle retired = requireNonNull(database.retired());
+    guardedWrite(
+        "drop a column family",
+        () -> {
+          db.dropColumnFamily(retired);
+          handles.closeEarly(retired); // RocksDB keeps the files while the handle is open
+          manifest.noteLength();
+        });
   }
 
   @Override

@@ -68,13 +68,13 @@ final class StoreMetaTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"00000001", "00000002"})
+  @ValueSource(strings = {"00000000", "00000001"})
   void openOrCreate_earlierFormat(String format) {
     meta.openOrCreate(ID);
     write(text("format"), hex(format));
 
     assertThat(StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID)).detail())
-        .contains("Open it once with Varve 0.2.0");
+        .contains("Run the version of Varve that wrote it");
     assertThat(rows()).contains("format=" + format);
   }
 
