@@ -69,10 +69,12 @@ public final class SecurityConfiguration {
       ManagementServerProperties management,
       StoreClock clock) {
     UnknownPropertyCheck.check(environment); // before they are bound, which may print them
+    AccessSettingsReader.requireModeForEmptyList(environment);
     SecurityProperties written = security.getObject();
     return new AccessRules(
         written,
         TokenTable.of(written.tokens(), limits.keyBytes().toBytes()),
+        AccessSettingsReader.listsNoCallers(environment),
         listeners(server, management, ManagementPortType.get(environment)),
         clock.system());
   }

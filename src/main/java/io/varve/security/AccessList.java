@@ -4,13 +4,13 @@ import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.security.access.AccessEntry;
 import io.varve.security.access.JwtGrant;
-import io.varve.security.access.Principal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -122,39 +122,30 @@ public final class AccessList {
             .toList();
   }
 
-  private Stream<HashedToken> restrict(HashedToken token, @Nullable TokenSettings written) {
+  private static Stream<HashedToken> restrict(HashedToken token, @Nullable TokenSettings written) {
     if (written == null || !written.lists(token)) {
       return Stream.empty();
     }
-    try {
-      return Stream.of(
-          token.limitedTo(written.toHashedTokens(token.owner().name(), maxPrefixBytes).getFirst()));
-    } catch (SecuritySettingsException _) {
-      return Stream.of(token);
-    }
+    return Stream.of(token.limitedTo(written.limit()));
   }
 
-  private Stream<JwtGrant> restrict(JwtGrant grant, @Nullable GrantSettings written) {
+  private static Stream<JwtGrant> restrict(JwtGrant grant, @Nullable GrantSettings written) {
     if (written == null || !Objects.equals(written.issuer(), grant.issuer())) {
       return Stream.empty();
     }
-    Principal limit;
-    try {
-      limit = written.toGrant(grant.rights().name(), started, maxPrefixBytes).rights();
-    } catch (SecuritySettingsException _) {
-      limit = grant.rights();
-    }
-    return Stream.of(grant.limitedTo(written.members()::contains, limit));
+    return Stream.of(grant.limitedTo(written.members()::contains, written.limit().rights()));
   }
 
   /**
    * Removes each token whose hash, each certificate whose subject, and each member whose name
-   * {@code isGone}.
+   * {@code isGone}. Limits the others by {@code limits}, which takes "tokens" or "grants", and the
+   * name of the entry.
    */
-  void remove(BiPredicate<String, String> isGone) {
+  void restrict(BiPredicate<String, String> isGone, BiFunction<String, String, EntryLimit> limits) {
     tokens.replace(
         tokens().stream()
             .filter(token -> !isGone.test(token.owner().name(), asWritten(token)))
+            .map(token -> token.limitedTo(limits.apply("tokens", token.owner().name())))
             .toList());
     grants =
         grants.stream()
@@ -162,7 +153,7 @@ public final class AccessList {
                 grant ->
                     grant.limitedTo(
                         member -> !isGone.test(grant.rights().name(), member.name()),
-                        grant.rights()))
+                        limits.apply("grants", grant.rights().name()).rights()))
             .toList();
   }
 

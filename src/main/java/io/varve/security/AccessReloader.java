@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -40,10 +41,16 @@ public final class AccessReloader implements SmartLifecycle {
 
     /**
      * Files that cannot be parsed. {@code isGone} tells, for the name of an entry, whether a word
-     * was taken out of their text.
+     * was taken out of their text. {@code limits} has the changed rights of a section's entry.
      */
-    record Unparsable(RuntimeException failure, BiPredicate<String, String> isGone)
+    record Unparsable(
+        RuntimeException failure,
+        BiPredicate<String, String> isGone,
+        BiFunction<String, String, EntryLimit> limits)
         implements Reading {}
+
+    /** No caller is left, because a file that had callers is missing or empty. */
+    record Missing() implements Reading {}
   }
 
   private final Supplier<Reading> files;
@@ -155,7 +162,8 @@ public final class AccessReloader implements SmartLifecycle {
       }
     } catch (RuntimeException e) {
       if (!Thread.currentThread().isInterrupted()) {
-        fail(describe(e), appliedPartOf(found));
+        boolean isRestricted = found != null && !(found instanceof Reading.Missing);
+        fail(describe(e), isRestricted ? ", unless they were removed or limited" : "");
       }
     }
     AccessChange.between(before, known.auditedEntries()).forEach(audit);
@@ -164,10 +172,15 @@ public final class AccessReloader implements SmartLifecycle {
   private void reload(Reading found) {
     switch (found) {
       case Reading.Parsed(AccessList.Settings settings, Runnable check) -> reload(settings, check);
-      case Reading.Unparsable(RuntimeException failure, BiPredicate<String, String> isGone) -> {
-        known.remove(isGone);
-        throw failure;
+      case Reading.Unparsable broken -> {
+        known.restrict(broken.isGone(), broken.limits());
+        throw broken.failure();
       }
+      case Reading.Missing _ ->
+          throw new SecuritySettingsException(
+              "The file with the tokens is missing or empty.",
+              "No token or grant was revoked, because the file may be half written. To revoke all"
+                  + " tokens, write varve.security.tokens: {} into the file.");
     }
   }
 
@@ -178,39 +191,24 @@ public final class AccessReloader implements SmartLifecycle {
         apply(found);
       }
     } catch (RuntimeException e) {
-      if (found.hasCallers()) { // else the file is probably missing or half written
-        known.restrictTo(found);
-      }
+      known.restrictTo(found);
       throw e;
     }
   }
 
   private void apply(AccessList.Settings found) {
-    if (!found.hasCallers()) {
-      throw new SecuritySettingsException(
-          "The settings have no token.",
-          "No token or grant was revoked, because the file may be half written. To revoke the last"
-              + " token, replace it with a new token.");
-    }
     TokenTable table = known.replace(found);
     current = found;
-    log.info("Access: reloaded the tokens; they are now {}.", table.describe());
+    if (found.hasCallers()) {
+      log.info("Access: reloaded the tokens; they are now {}.", table.describe());
+    } else {
+      log.warn(AccessRules.NO_CALLERS);
+    }
     List<String> expired = table.expired(clock.instant());
     if (!expired.isEmpty()) {
       log.warn(
           "Access: the tokens {} have expired and are rejected. Rotate or remove them.", expired);
     }
-  }
-
-  /** Names the changes that apply although the files have a mistake, as the end of a sentence. */
-  private static String appliedPartOf(@Nullable Reading found) {
-    return switch (found) {
-      case Reading.Parsed parsed ->
-          parsed.settings().hasCallers() ? ", unless they were removed or limited" : "";
-      case Reading.Unparsable _ ->
-          ", unless they were deleted from the file. A new expiry or fewer rights do not apply yet";
-      case null -> "";
-    };
   }
 
   private void fail(String what, String exceptions) {

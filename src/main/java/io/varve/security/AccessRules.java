@@ -15,12 +15,22 @@ import org.slf4j.LoggerFactory;
  *
  * @param security the settings as the operator wrote them
  * @param tokens the tokens of these settings
+ * @param mayHaveNoCallers whether the settings have an empty list of tokens or grants, and so have
+ *     not merely forgotten them
  * @param listeners the addresses on which the service will listen
  * @param clock the clock by which tokens expire
  */
 public record AccessRules(
-    SecurityProperties security, TokenTable tokens, List<Listener> listeners, InstantSource clock) {
+    SecurityProperties security,
+    TokenTable tokens,
+    boolean mayHaveNoCallers,
+    List<Listener> listeners,
+    InstantSource clock) {
   private static final Logger log = LoggerFactory.getLogger(AccessRules.class);
+
+  static final String NO_CALLERS =
+      "Access: the settings have no token and no grant, so all requests are refused. Create a token"
+          + " with the command new-token, and add it to the settings.";
 
   public AccessRules {
     listeners = List.copyOf(listeners);
@@ -139,7 +149,10 @@ public record AccessRules(
           "varve.security.mode is jwt, but no issuer is configured.",
           "Set varve.security.jwt.issuer-uri and varve.security.jwt.audiences.");
     }
-    if (security.hasIssuer() && tokens.isEmpty() && security.grants().isEmpty()) {
+    if (security.hasIssuer()
+        && tokens.isEmpty()
+        && security.grants().isEmpty()
+        && !mayHaveNoCallers) {
       throw new SecuritySettingsException(
           "There is an issuer, but no grant: all requests would be refused. The claims of a JWT"
               + " give no rights.",
@@ -151,13 +164,18 @@ public record AccessRules(
   }
 
   private void checkTokens() {
+    if (tokens.isEmpty() && security.grants().isEmpty() && mayHaveNoCallers) {
+      log.warn(NO_CALLERS);
+      return;
+    }
     if (tokens.isEmpty() && security.hasIssuer()) {
       return;
     }
     if (tokens.isEmpty()) {
       throw new SecuritySettingsException(
           "varve.security.mode is token, but there is no token: all requests would be refused.",
-          "Create one with the command new-token, and add what it prints to the settings.");
+          "Create one with the command new-token, and add what it prints to the settings. To start"
+              + " without a token, set varve.security.tokens to {}.");
     }
     log.info(
         "Access: requests need a token; the tokens are {}. Health checks need no" + " token.{}",

@@ -7,10 +7,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -41,10 +43,14 @@ public final class AccessSettingsReader {
   /** The files as they were when they could last be parsed. Used by one thread. */
   private Map<Resource, String> parsedTexts;
 
+  /** The files that had the tokens and grants when there last were any. Used by one thread. */
+  private Set<Resource> callerFiles;
+
   /** Reads the files from which {@code started} was built. */
   public AccessSettingsReader(ConfigurableEnvironment started) {
     this.started = started;
     this.parsedTexts = textsOf(started);
+    this.callerFiles = callerFilesOf(started);
   }
 
   /** Returns the settings that a start would find now. */
@@ -59,18 +65,77 @@ public final class AccessSettingsReader {
         parsedTexts = texts;
       }
     } catch (RuntimeException e) {
-      return new AccessReloader.Reading.Unparsable(e, removedWords());
+      return unparsable(e);
     }
     return parsed(read);
   }
 
-  private static AccessReloader.Reading parsed(ConfigurableEnvironment read) {
+  private AccessReloader.Reading parsed(ConfigurableEnvironment read) {
+    AccessList.Settings settings = bind(read, new IgnoreErrorsBindHandler());
+    if (settings.hasCallers() || listsNoCallers(read)) {
+      callerFiles = callerFilesOf(read);
+    } else if (callerFiles.stream().anyMatch(file -> contentOf(file).isBlank())) {
+      return new AccessReloader.Reading.Missing();
+    }
     return new AccessReloader.Reading.Parsed(
-        bind(read, new IgnoreErrorsBindHandler()),
+        settings,
         () -> {
           UnknownPropertyCheck.check(read);
           var _ = bind(read, BindHandler.DEFAULT);
+          if (!hasMode(read)) {
+            throw modeMissing();
+          }
         });
+  }
+
+  /** Whether the settings have an empty list of tokens or of grants. */
+  public static boolean listsNoCallers(ConfigurableEnvironment environment) {
+    return RawSetting.in(environment.getPropertySources()).stream()
+        .anyMatch(written -> isOfCallers(written) && written.elements().size() == 3);
+  }
+
+  /**
+   * Throws {@link SecuritySettingsException} if the mode was removed together with the last token,
+   * as happens when the output of new-token is replaced.
+   */
+  public static void requireModeForEmptyList(ConfigurableEnvironment environment) {
+    if (listsNoCallers(environment) && !hasMode(environment)) {
+      throw modeMissing();
+    }
+  }
+
+  private static boolean hasMode(ConfigurableEnvironment environment) {
+    return !Binder.get(environment)
+        .bind(SecurityProperties.PREFIX + ".mode", String.class)
+        .orElse("")
+        .isBlank();
+  }
+
+  private static SecuritySettingsException modeMissing() {
+    return new SecuritySettingsException(
+        "varve.security.mode is not set, and its default turns authentication off.",
+        "Set it to token. To give all clients full access, set it to none.");
+  }
+
+  private static boolean isOfCallers(RawSetting written) {
+    return written.isAtOrBelow(SecurityProperties.PREFIX + ".tokens")
+        || written.isAtOrBelow(GrantSettings.PREFIX);
+  }
+
+  /** Leaves out the files of a configuration tree, because deleting them revokes their token. */
+  private static Set<Resource> callerFilesOf(ConfigurableEnvironment environment) {
+    return RawSetting.in(environment.getPropertySources()).stream()
+        .filter(AccessSettingsReader::isOfCallers)
+        .filter(written -> written.source() instanceof OriginTrackedMapPropertySource)
+        .flatMap(AccessSettingsReader::fileOf)
+        .collect(Collectors.toSet());
+  }
+
+  private static Stream<Resource> fileOf(RawSetting written) {
+    return OriginLookup.getOrigin(written.source(), written.name())
+            instanceof TextResourceOrigin origin
+        ? Stream.ofNullable(origin.getResource())
+        : Stream.empty();
   }
 
   private static AccessList.Settings bind(ConfigurableEnvironment read, BindHandler errors) {
@@ -92,11 +157,8 @@ public final class AccessSettingsReader {
   private static Map<Resource, String> textsOf(ConfigurableEnvironment environment) {
     Map<Resource, String> texts = new HashMap<>();
     for (RawSetting written : RawSetting.in(environment.getPropertySources())) {
-      if (written.isAtOrBelow(SecurityProperties.PREFIX)
-          && OriginLookup.getOrigin(written.source(), written.name())
-              instanceof TextResourceOrigin origin
-          && origin.getResource() != null) {
-        texts.computeIfAbsent(origin.getResource(), AccessSettingsReader::textOf);
+      if (written.isAtOrBelow(SecurityProperties.PREFIX)) {
+        fileOf(written).forEach(file -> texts.computeIfAbsent(file, AccessSettingsReader::textOf));
       }
     }
     return texts;
@@ -104,10 +166,12 @@ public final class AccessSettingsReader {
 
   /** Returns a file without its comments; empty if the file cannot be read. */
   private static String textOf(Resource file) {
+    return contentOf(file).replaceAll("(?m)(^|[ \\t])#.*", "");
+  }
+
+  private static String contentOf(Resource file) {
     try {
-      return normalized(
-          new String(file.getContentAsByteArray(), StandardCharsets.UTF_8)
-              .replaceAll("(?m)(^|[ \\t])#.*", ""));
+      return new String(file.getContentAsByteArray(), StandardCharsets.UTF_8);
     } catch (IOException _) {
       return "";
     }
@@ -118,11 +182,8 @@ public final class AccessSettingsReader {
     return text.toLowerCase(Locale.ROOT).replaceAll(" ?([,=]) ?", "$1");
   }
 
-  /**
-   * Returns whether the files, or the lines of an entry, have a word less often than when the files
-   * could last be parsed.
-   */
-  private BiPredicate<String, String> removedWords() {
+  /** Compares the text of the files with their text when they could last be parsed. */
+  private AccessReloader.Reading unparsable(RuntimeException failure) {
     StringBuilder before = new StringBuilder();
     StringBuilder now = new StringBuilder();
     parsedTexts.forEach(
@@ -133,6 +194,16 @@ public final class AccessSettingsReader {
             now.append(text).append('\n');
           }
         });
+    var earlier = new SettingsText(before.toString());
+    var later = new SettingsText(now.toString());
+    return new AccessReloader.Reading.Unparsable(
+        failure,
+        removedWords(normalized(before.toString()), normalized(now.toString())),
+        (section, entry) -> later.changesSince(earlier, section, entry));
+  }
+
+  /** Returns whether the files, or the lines of an entry, have a word less often than before. */
+  private static BiPredicate<String, String> removedWords(String before, String now) {
     return (entry, word) ->
         count(word, now) < count(word, before)
             || count(word, linesOf(entry, now)) < count(word, linesOf(entry, before));

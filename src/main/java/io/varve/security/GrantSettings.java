@@ -54,6 +54,11 @@ public record GrantSettings(
     return new JwtGrant(issuer, members(), new Principal("grant:" + name, name, rights));
   }
 
+  /** Returns the most that these settings, which may have mistakes, allow. */
+  EntryLimit limit() {
+    return new EntryLimit(roles, prefixes, writePrefixes, null);
+  }
+
   Set<Member> members() {
     return Stream.of(
             members(Claim.GROUP, groups),

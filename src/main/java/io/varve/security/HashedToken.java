@@ -33,12 +33,13 @@ public record HashedToken(
     return expiresAt != null && !now.isBefore(expiresAt);
   }
 
-  /** Returns this token with only the rights and the lifetime that {@code other} has too. */
-  HashedToken limitedTo(HashedToken other) {
+  /** Returns this token with only the rights and the lifetime that are within {@code limit}. */
+  HashedToken limitedTo(EntryLimit limit) {
+    Instant end = limit.expiry();
     return new HashedToken(
         sha256,
-        owner.limitedTo(other.owner),
-        expiresAt == null || other.isExpired(expiresAt) ? other.expiresAt : expiresAt,
+        owner.limitedTo(limit.rights()),
+        end == null || isExpired(end) ? expiresAt : end,
         certificateSubject);
   }
 

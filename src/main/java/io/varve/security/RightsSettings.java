@@ -1,11 +1,14 @@
 package io.varve.security;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.model.Key;
+import io.varve.model.KeyRanges;
 import io.varve.security.access.Grant;
 import io.varve.security.access.KeyPrefixParser;
 import io.varve.security.access.Role;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +27,13 @@ record RightsSettings(
    */
   List<Grant> parse(String entry, long maxPrefixBytes) {
     Set<Role> parsed = parsedRoles(entry + "roles");
-    List<Key> readable = parsedPrefixes(entry + "prefixes", prefixes, parsed, maxPrefixBytes);
-    List<Key> writable =
+    KeyRanges readable =
+        Objects.requireNonNullElse(
+            parsedPrefixes(entry + "prefixes", prefixes, parsed, maxPrefixBytes), KeyRanges.ALL);
+    KeyRanges writable =
         parsedPrefixes(entry + "write-prefixes", writePrefixes, parsed, maxPrefixBytes);
     checkWritePrefixes(entry + "write-prefixes", parsed, readable, writable);
-    return Grant.of(parsed, readable, writable);
+    return Grant.of(parsed, readable, Objects.requireNonNullElse(writable, readable));
   }
 
   Set<Role> parsedRoles(String setting) {
@@ -50,8 +55,10 @@ record RightsSettings(
     return parsed;
   }
 
-  /** Returns the prefixes, or null if there is no limit. An empty setting is refused. */
-  private static @Nullable List<Key> parsedPrefixes(
+  /**
+   * Returns the keys of the prefixes, or null if there is no limit. An empty setting is refused.
+   */
+  private static @Nullable KeyRanges parsedPrefixes(
       String setting, @Nullable List<String> prefixes, Set<Role> roles, long maxBytes) {
     if (prefixes == null) {
       return null;
@@ -68,12 +75,17 @@ record RightsSettings(
               + " to keys.",
           "Remove it, or give the caller the role reader or writer.");
     }
-    return prefixes.stream().map(prefix -> parsedPrefix(setting, prefix, maxBytes)).toList();
+    prefixes.forEach(prefix -> parsedPrefix(setting, prefix, maxBytes));
+    return KeyRanges.of(
+        prefixes.stream()
+            .flatMap(prefix -> KeyPrefixParser.parseGranted(prefix).ranges().stream())
+            .toList());
   }
 
+  @CanIgnoreReturnValue
   static Key parsedPrefix(String setting, String text, long maxBytes) {
     try {
-      Key prefix = KeyPrefixParser.parse(text);
+      Key prefix = KeyPrefixParser.parseStarred(text);
       if (prefix.length() <= maxBytes) {
         return prefix;
       }
@@ -87,10 +99,7 @@ record RightsSettings(
   }
 
   private static void checkWritePrefixes(
-      String setting,
-      Set<Role> roles,
-      @Nullable List<Key> prefixes,
-      @Nullable List<Key> writePrefixes) {
+      String setting, Set<Role> roles, KeyRanges prefixes, @Nullable KeyRanges writePrefixes) {
     if (writePrefixes == null) {
       return;
     }
@@ -99,8 +108,7 @@ record RightsSettings(
           "The setting " + setting + " needs the role writer, which the caller lacks.",
           "Give it the role writer, or remove the setting.");
     }
-    if (prefixes != null
-        && !writePrefixes.stream().allMatch(key -> prefixes.stream().anyMatch(key::startsWith))) {
+    if (!writePrefixes.minus(prefixes).isEmpty()) {
       throw new SecuritySettingsException(
           "The setting "
               + setting

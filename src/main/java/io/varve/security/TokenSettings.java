@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *     are all valid for the same owner
  * @param roles what its owner may do: reader, writer, operator, admin, metrics
  * @param prefixes the key prefixes that a reader or writer is limited to, as text or as base64url
- *     after "b64:"; all keys if it is left out
+ *     after "b64:"; all keys if it is left out. "pay" is the key pay and the folder pay/, and
+ *     "pay*" is every key that begins with pay
  * @param writePrefixes the key prefixes that a writer may write, if the writer may write fewer keys
  *     than it may read
  * @param expiresAt instant at which the token expires, such as 2027-01-31T00:00:00Z
@@ -72,6 +73,11 @@ public record TokenSettings(
 
   private RightsSettings rights() {
     return new RightsSettings(roles, prefixes, writePrefixes);
+  }
+
+  /** Returns the most that these settings, which may have mistakes, allow. */
+  EntryLimit limit() {
+    return new EntryLimit(roles, prefixes, writePrefixes, expiresAt);
   }
 
   /** Describes what the owner may do, for the log. The settings must be valid. */

@@ -375,6 +375,7 @@ final class PropertiesTest {
         new AccessRules(
             bind(SecurityProperties.class, "varve.security", set),
             TokenTable.of(Map.of(), 1),
+            false,
             List.of(),
             InstantSource.system()),
         new StaticListableBeanFactory().getBeanProvider(ClusterSettings.class));

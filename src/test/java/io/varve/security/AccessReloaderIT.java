@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -136,7 +137,7 @@ final class AccessReloaderIT {
 
       String broken = yaml("two") + "  secret-text: [\n";
       for (String mistake :
-          new String[] {yaml("two", "one").replace("roles", "rolse"), broken, "varve: {}\n"}) {
+          new String[] {yaml("two", "one").replace("roles", "rolse"), broken, ""}) {
         double before = failures(api, "two");
         replace(file, mistake);
         await().atMost(PATIENCE).until(() -> failures(api, "two") > before + 1);
@@ -148,10 +149,53 @@ final class AccessReloaderIT {
     }
     assertThat(output.getAll())
         .containsOnlyOnce("varve.security.tokens.two.rolse[0] is not known")
-        .containsOnlyOnce("do not apply yet. A configuration file has a syntax error")
-        .containsOnlyOnce("The settings have no token.")
+        .containsOnlyOnce("removed or limited. A configuration file has a syntax error")
+        .containsOnlyOnce("The file with the tokens is missing or empty.")
         .contains("the token settings are valid again")
         .doesNotContain("secret-text", sha256("one"));
+  }
+
+  @Test
+  void lastToken_canBeRevoked_andAuthenticationStaysOn() throws Exception {
+    Path file = temp.resolve("tokens.yml");
+    replace(file, yaml("one"));
+    try (var server = start("--spring.config.import=" + file)) {
+      Api api = api(server);
+      for (String none : List.of(yaml(), "# no tokens\n", "varve.security.tokens: {}\n")) {
+        replace(file, yaml("one"));
+        awaitStatus(api, "one", 200);
+        replace(file, none);
+        awaitStatus(api, "one", 401);
+        assertThat(api.get("/v1/status").status()).isEqualTo(401);
+        assertThat(server.getBean(AccessReloader.class).failures()).isZero();
+      }
+    }
+    try (var server = start("--spring.config.import=" + file)) {
+      Api api = api(server);
+      assertThat(api.get("/v1/status").status()).isEqualTo(401);
+      assertThat(status(api, "one")).isEqualTo(401);
+      replace(file, yaml("two"));
+      awaitStatus(api, "two", 200);
+    }
+  }
+
+  @Test
+  void modeThatIsRemovedWithTheLastToken_isReported_andRefusesTheNextStart() throws Exception {
+    Path file = temp.resolve("tokens.yml");
+    replace(file, yaml("one") + "    mode: token\n");
+    String[] settings = {
+      "--varve.data-dir=" + temp.resolve("data"),
+      "--server.port=0",
+      "--varve.security.reload-interval=50ms",
+      "--spring.config.import=" + file
+    };
+    try (var server = SpringApplication.run(VarveApplication.class, settings)) {
+      replace(file, "varve.security.tokens: {}\n");
+      awaitStatus(api(server), "one", 401);
+      await().atMost(PATIENCE).until(server.getBean(AccessReloader.class)::isFailing);
+    }
+    assertThatThrownBy(() -> SpringApplication.run(VarveApplication.class, settings).close())
+        .hasStackTraceContaining("varve.security.mode is not set");
   }
 
   @Test

@@ -72,7 +72,7 @@ final class AccessReloaderTest {
                 new AccessReloader.Reading.Parsed(
                     new AccessList.Settings(files.get(), Map.of(), List.of()), () -> {}),
             new AccessList(security, known, 100),
-            new AccessRules(security, table, List.of(), clock),
+            new AccessRules(security, table, false, List.of(), clock),
             _ -> {},
             () -> {
               waiting.release();
@@ -195,12 +195,11 @@ final class AccessReloaderTest {
   }
 
   @Test
-  void reloadWithoutAnyToken_keepsThePreviousTokens(CapturedOutput output) {
+  void reloadWithoutAnyToken_revokesTheLastToken(CapturedOutput output) {
     readOnce(Map::of);
-    assertThat(owner("password")).hasToString("app");
-    assertThat(output)
-        .contains("stay in effect. The settings have no token. No token or grant was revoked");
-    assertThat(reload().failures()).isEqualTo(1);
+    assertThat(owner("password")).isNull();
+    assertThat(output).contains("no token and no grant, so all requests are refused");
+    assertThat(reload().failures()).isZero();
   }
 
   @Test

@@ -276,6 +276,38 @@ final class SharedAccessIT {
         .doesNotContain("leaver");
   }
 
+  /** Each case has the text before and after a change, a caller, and the status of its read. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          roles: [reader]      | roles: [metrics]                                 | leaver | 403
+          roles: [reader]      | roles: [metrics                                  | leaver | 403
+          roles: [reader]      | roles: [metric]                                  | leaver | 403
+          roles: [reader]      | roles: [reader], roles: [metrics]                | leaver | 403
+          roles: [reader]      | roles: [reader], prefixes: [web/]                | leaver | 403
+          roles: [reader]      | roles: [reader], expires-at: 2020-01-01T00:00:00Z | leaver | 401
+          roles: [reader]      | roles: [reader], expires-at: 2020-01-01          | leaver | 401
+          roles: [reader]      | roles: [reader], expires-at: 2999-01-01          | leaver | 200
+          roles: [reader]      | roles: [writer], prefixes: [pay, web/]           | leaver | 200
+          [pay/, shared/a/,    | [shared/a/,                                      | pay    | 403
+          [pay/, shared/a/,    | [pay/,                                           | pay    | 200
+          """)
+  void demotion_applies_despiteAMistake(String before, String after, String caller, int status)
+      throws IOException {
+    AccessReloader reloader = server.getBean(AccessReloader.class);
+    for (String mistake : List.of("    typo: {", "    typo: {groups: [new], roles: [write]}")) {
+      restoreSettings();
+
+      write(SETTINGS.replace(before, after) + mistake);
+
+      await().until(reloader::isFailing);
+      assertThat(status(caller.equals("pay") ? memberOf("pay") : caller)).isEqualTo(status);
+      assertThat(status("root")).isEqualTo(200);
+    }
+  }
+
   @Test
   void removedCertificate_losesAccess_despiteAnInvalidEntry() throws IOException {
     String entry =

@@ -10,9 +10,11 @@ import io.varve.security.access.Principal;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -104,6 +106,35 @@ final class TokenSettingsTest {
     assertThat(owner.allows(Action.WRITE, below("b"))).isFalse();
     assertThat(owner.allows(Action.READ, KeyRange.ALL)).isFalse();
     assertThat(owner.allows(Action.ADMINISTER, KeyRange.ALL)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "pay, pay pay/ pay/a",
+    "pay/, pay/ pay/a",
+    "pay:, pay:a",
+    "pay/*, pay/ pay/a",
+    "pay*, pay pay/ pay/a pay:a pay-eu/a payroll/a",
+    "b64:cGF5, pay pay/ pay/a pay:a pay-eu/a payroll/a"
+  })
+  void prefix_opensLongerNamesOnlyIfItSaysSo(String prefix, String opened) {
+    for (Principal owner :
+        List.of(
+            owner(token("writer", List.of(prefix), null)),
+            owner(token("writer", null, List.of(prefix))))) {
+      assertThat(
+              Stream.of("pa", "pay", "pay/", "pay/a", "pay:a", "pay-eu/a", "payroll/a")
+                  .filter(key -> owner.allows(Action.WRITE, KeyRange.single(Key.of(key)))))
+          .containsExactly(opened.split(" ", -1));
+    }
+  }
+
+  @Test
+  void prefixThatWouldOpenMore_isRefused() {
+    assertThat(refusal(token("reader", List.of("*"), null)))
+        .hasMessageContaining("nothing before *");
+    assertThat(refusal(token("writer", List.of("pay"), List.of("pay*"))))
+        .hasMessageContaining("outside of the prefixes");
   }
 
   @Test

@@ -2,10 +2,10 @@ package io.varve.security.access;
 
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A role on ranges of keys. A role that is not about keys takes effect only if granted on all keys.
@@ -30,27 +30,18 @@ public record Grant(Role role, List<KeyRange> ranges) {
   /**
    * Returns the grants of a caller with several roles.
    *
-   * @param prefixes prefixes of the keys that the roles apply to; null for every key
-   * @param writePrefixes prefixes of the keys that a writer may write, while the remaining keys are
-   *     read-only; null if the writer may write all keys under {@code prefixes}
+   * @param readable the keys that the roles apply to
+   * @param writable the keys that a writer may write; a part of {@code readable}
    */
-  public static List<Grant> of(
-      Collection<Role> roles, @Nullable List<Key> prefixes, @Nullable List<Key> writePrefixes) {
+  public static List<Grant> of(Collection<Role> roles, KeyRanges readable, KeyRanges writable) {
     List<Grant> grants = new ArrayList<>();
     for (Role role : roles) {
-      if (!role.appliesToKeys()) {
-        grants.add(everywhere(role));
-      } else if (role == Role.WRITER && writePrefixes != null) {
-        grants.add(on(Role.READER, prefixes));
-        grants.add(below(role, writePrefixes));
-      } else {
-        grants.add(on(role, prefixes));
+      grants.add(
+          role.appliesToKeys() ? new Grant(Role.READER, readable.ranges()) : everywhere(role));
+      if (role == Role.WRITER) {
+        grants.add(new Grant(role, writable.ranges()));
       }
     }
     return List.copyOf(grants);
-  }
-
-  private static Grant on(Role role, @Nullable List<Key> prefixes) {
-    return prefixes == null ? everywhere(role) : below(role, prefixes);
   }
 }

@@ -108,6 +108,13 @@ final class NewTokenCommandTest {
   }
 
   @Test
+  void newToken_writePrefix_mustLieWithinWhatAPrefixOpens() {
+    assertThat(run("--roles=writer", "--prefixes=pay", "--write-prefixes=payroll/")).isEqualTo(2);
+    assertThat(run("--roles=writer", "--prefixes=pay", "--write-prefixes=pay/a")).isZero();
+    assertThat(run("--roles=writer", "--prefixes=pay*", "--write-prefixes=payroll/")).isZero();
+  }
+
+  @Test
   void newToken_output_explainsRotation() throws Exception {
     assertThat(run("billing")).isZero();
     assertThat(printed())

@@ -33,12 +33,13 @@ public final class NewTokenCommand {
   private static final Pattern OPTION =
       Pattern.compile("(?s)--(roles|prefixes|write-prefixes)(?:=(.*))?");
   private static final String USAGE =
-      "Usage: new-token [name] [--roles=reader,writer] [--prefixes=a/,b/]"
-          + " [--write-prefixes=a/]\nA name has up to 64 letters, digits, dots, dashes and"
-          + " underscores, and begins with a letter or a digit.\nRoles are reader,"
-          + " writer, operator, admin and metrics. The default is reader.\n--prefixes"
-          + " limits a reader or a writer to these keys. --write-prefixes further limits"
-          + " where a writer may write.";
+      "Usage: new-token [name] [--roles=reader,writer] [--prefixes=a/,b/] [--write-prefixes=a/]\n"
+          + "A name has up to 64 letters, digits, dots, dashes and underscores, and begins with a"
+          + " letter or a digit.\n"
+          + "Roles are reader, writer, operator, admin and metrics. The default is reader.\n"
+          + "--prefixes limits a reader or a writer to these keys. --write-prefixes further limits"
+          + " where a writer may write. The prefix pay is the key pay and the folder pay/; pay* is"
+          + " every key that begins with pay.";
 
   /** The prefix of every token, which lets secret scanners recognize a leaked token. */
   private static final String PREFIX = "varve_";
@@ -106,13 +107,24 @@ public final class NewTokenCommand {
 
   /** Returns whether the given prefixes are valid limits for these roles. */
   private static boolean fit(List<String> roles, Map<String, List<String>> limits) {
-    List<String> readable = limits.getOrDefault("prefixes", List.of(""));
+    List<String> readable = limits.getOrDefault("prefixes", List.of("*"));
     List<String> writable = limits.getOrDefault("write-prefixes", List.of());
     return roles.contains("writer")
         ? writable.stream()
             .allMatch(
-                each -> each.startsWith("b64:") || readable.stream().anyMatch(each::startsWith))
+                each ->
+                    each.startsWith("b64:")
+                        || readable.stream().anyMatch(outer -> includes(outer, each)))
         : writable.isEmpty() && (limits.isEmpty() || roles.contains("reader"));
+  }
+
+  /** Returns whether the server opens all keys of the prefix {@code inner} for {@code outer}. */
+  private static boolean includes(String outer, String inner) {
+    if (outer.endsWith("*")) {
+      return inner.startsWith(outer.substring(0, outer.length() - 1));
+    }
+    return inner.equals(outer)
+        || inner.startsWith(outer.matches("(?s).*\\p{Punct}") ? outer : outer + "/");
   }
 
   private String describe(String token) {
