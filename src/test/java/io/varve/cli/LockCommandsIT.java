@@ -30,6 +30,8 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands {@code lock}, {@code elect} and {@code member}, against a cluster of one node. */
 @DisabledOnOs(OS.WINDOWS)
@@ -208,6 +210,37 @@ final class LockCommandsIT {
     } finally {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
       process.destroyForcibly();
+    }
+  }
+
+  /** The children are an orphan in another session, and a child without the environment. */
+  @ParameterizedTest
+  @ValueSource(strings = {"lock", "elect"})
+  @EnabledOnOs(OS.LINUX)
+  void sigkill_endsTheCommandAndItsChildren_whileTheLockIsHeld(String verb) throws Exception {
+    Path pids = temp.resolve("killed-" + verb);
+    String script =
+        """
+        trap '' TERM HUP; read -r word; [ "$word" = input ] || exit
+        (setsid sleep 600 & echo $! >> "$0")
+        env -i sleep 600 & echo $! >> "$0"
+        echo $$ >> "$0"; wait
+        """;
+    List<String> command = new ArrayList<>(ServerProcess.commandWithoutCache(List.of()));
+    command.addAll(List.of(verb, "killed/" + verb, "--url", url, "--ttl", "10m"));
+    command.addAll(List.of("--", "sh", "-c", script, pids.toString()));
+    Path input = Files.writeString(temp.resolve("input"), "input\n");
+    Process process = new ProcessBuilder(command).redirectInput(input.toFile()).start();
+    try {
+      awaitThat(() -> numbers(pids).size() == 3);
+
+      process.destroyForcibly();
+
+      awaitThat(() -> numbers(pids).stream().allMatch(LockCommandsIT::hasEnded));
+      assertThat(client.lock("killed/" + verb).holder()).isPresent();
+    } finally {
+      process.destroyForcibly();
+      numbers(pids).forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
     }
   }
 

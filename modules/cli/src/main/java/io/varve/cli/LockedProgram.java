@@ -157,8 +157,7 @@ final class LockedProgram implements AutoCloseable {
     ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
     builder.environment().put("VARVE_LOCK_KEY", lock.name());
     builder.environment().put("VARVE_FENCING_TOKEN", Long.toString(held.token()));
-    try {
-      ProcessTree tree = new ProcessTree(builder);
+    try (ProcessTree tree = new ProcessTree(builder)) {
       CompletableFuture<?> mustStop = CompletableFuture.anyOf(lost, signaled);
       var _ = CompletableFuture.anyOf(tree.root().onExit(), mustStop).join();
       if (!awaitEnd(tree, mustStop, POLL_PAUSE) && !mustStop.isDone()) {

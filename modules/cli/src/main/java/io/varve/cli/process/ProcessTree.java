@@ -15,16 +15,24 @@ import java.util.UUID;
  * parent has ended, which are recognized by an inherited environment variable. A process group
  * would also find these processes, but would detach the program from the terminal. Not thread-safe.
  */
-public final class ProcessTree {
+public final class ProcessTree implements AutoCloseable {
   private final String marker = "STARTED_BY_VARVE_" + UUID.randomUUID().toString().replace("-", "");
   private final Set<ProcessHandle> members = new LinkedHashSet<>();
+  private final Watchdog watchdog;
   private final Process root;
 
-  /** Starts the process. */
+  /** Starts the process. If this process dies before {@link #close}, the tree is killed. */
   public ProcessTree(ProcessBuilder builder) throws IOException {
     builder.environment().put(marker, "1");
-    root = builder.start();
+    watchdog = new Watchdog(marker);
+    try {
+      root = builder.start();
+    } catch (IOException e) {
+      watchdog.dismiss();
+      throw e;
+    }
     members.add(root.toHandle());
+    watchdog.watch(members);
   }
 
   /** Returns the process that was started. */
@@ -37,7 +45,16 @@ public final class ProcessTree {
     members.addAll(root.isAlive() ? root.descendants().toList() : List.of());
     members.addAll(ProcessHandle.allProcesses().filter(this::isMarked).toList());
     members.removeIf(process -> !process.isAlive() || isZombie(process));
+    watchdog.watch(members);
     return List.copyOf(members);
+  }
+
+  /** Ends the watchdog, unless a process was still running at the last look. */
+  @Override
+  public void close() {
+    if (members.isEmpty()) {
+      watchdog.dismiss();
+    }
   }
 
   private boolean isMarked(ProcessHandle process) {
