@@ -70,7 +70,7 @@ final class StartFailureIT {
     assertFails(
         directory,
         output,
-        "The store has format version 99; this program knows version 10.",
+        "The store has format version 99; this program knows version 11.",
         "Start that version of Varve");
   }
 

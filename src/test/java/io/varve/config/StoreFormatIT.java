@@ -94,9 +94,12 @@ final class StoreFormatIT {
   void store_withARestoreThatIsDone(CapturedOutput output) throws Exception {
     String id = checkpoint();
     Files.writeString(data.resolve("db/RESTORED"), id + "\n");
-    ForeignStores.write(data.resolve("db"), 11);
+    ForeignStores.write(data.resolve("db"), StoreFormat.NEWEST + 1);
 
-    assertRefused(output, "The store has format version 11", "--varve.restore=" + id);
+    assertRefused(
+        output,
+        "The store has format version " + (StoreFormat.NEWEST + 1),
+        "--varve.restore=" + id);
   }
 
   /** This is the way back after an upgrade. */

@@ -81,7 +81,7 @@ final class CheckpointServiceTest {
     assertThat(manifest.ceiling()).isGreaterThanOrEqualTo(50);
     assertThat(manifest.createdAt()).isEqualTo(fixture.clock().instant());
     assertThat(manifest.origin()).isEqualTo(CheckpointOrigin.MANUAL);
-    assertThat(manifest.formatVersion()).isEqualTo(10);
+    assertThat(manifest.formatVersion()).isEqualTo(StoreFormat.NEWEST);
     assertThat(manifest.engineVersion()).matches("[0-9]+\\.[0-9]+\\.[0-9]+");
     assertThat(manifest.varveVersion()).isEqualTo("1.2.3");
     assertThat(manifest.keys()).isEqualTo(CheckpointFixture.state(fixture.store(), 50).size());

@@ -41,8 +41,11 @@ public final class StoreFormat {
   /** The version that adds tags, and the rows of locks and queues. */
   public static final int COORDINATION = 10;
 
+  /** The version that adds the id of the caller to a tag. */
+  public static final int TAG_CALLERS = 11;
+
   /** The version of a new store, and the newest version that this program reads. */
-  public static final int NEWEST = COORDINATION;
+  public static final int NEWEST = TAG_CALLERS;
 
   private final StoreMeta meta;
   private volatile int version;
