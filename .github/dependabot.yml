@@ -1,4 +1,4 @@
-# Proposes updates each week. A change of a library also needs a new docs/reference/dependencies.md; see docs/internals/development.md.
+# Proposes updates each week.
 version: 2
 updates:
   - package-ecosystem: maven

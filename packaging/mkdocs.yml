@@ -101,13 +101,7 @@ nav:
           - docs/internals/development.md
           - docs/internals/testing.md
           - docs/internals/releasing.md
-      - Fault tests:
+      - Faults:
+          - docs/internals/fault-tests.md
           - docs/internals/correctness.md
-          - docs/internals/cluster-faults.md
-          - docs/internals/power-cuts.md
-          - docs/internals/damage-sweep.md
-          - docs/internals/soak.md
-          - docs/internals/alert-drill.md
-      - Bugs:
-          - docs/internals/bugs-found.md
           - modules/cluster/ratis-faults/README.md

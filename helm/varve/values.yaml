@@ -1,4 +1,4 @@
-# The comments that begin with "--" are the source of the table of values in README.md. ChartReadmeTest checks the table.
+# The values of the chart, with their defaults. README.md shows how to install and operate it.
 
 # -- Replaces the name of the chart in the names of objects. Cannot be changed after the installation.
 nameOverride: ""

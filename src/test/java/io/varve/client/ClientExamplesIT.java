@@ -40,13 +40,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
 /**
- * Runs the examples of {@code README.md} and {@code docs/use/java-client.md}. Each must appear here
- * word for word, or in a test of its subject.
+ * Runs the examples of {@code docs/use/java-client.md}. Each must appear here word for word, or in
+ * a test of its subject.
  */
 @VarveServer
 final class ClientExamplesIT {
@@ -334,27 +332,6 @@ final class ClientExamplesIT {
   }
 
   @Test
-  void readmeExample_commitsAndReadsThePast() {
-    URI uri = URI.create("http://127.0.0.1:" + port);
-    VarveClient client = VarveClient.connect(uri);
-    long before = client.put("seats", "10").revision();
-
-    // Serializable: after a conflict, the closure runs again.
-    long left =
-        client.transact(
-            tx -> {
-              long seats = Long.parseLong(tx.get("seats").orElseThrow().text());
-              tx.put("seats", Long.toString(seats - 1));
-              return seats - 1;
-            });
-
-    String earlier = client.at(before).get("seats").orElseThrow().text(); // "10"
-    client.close();
-    assertThat(left).isEqualTo(9);
-    assertThat(earlier).isEqualTo("10");
-  }
-
-  @Test
   void getAll_readsSeveralKeys() {
     varve.put("users/43", "Grace");
 
@@ -365,9 +342,8 @@ final class ClientExamplesIT {
     varve.delete("users/43");
   }
 
-  @ParameterizedTest
-  @CsvSource({"docs/use/java-client.md, 26", "README.md, 1"})
-  void document_showsTheseExamples(Path document, int examples) throws IOException {
+  @Test
+  void document_showsTheseExamples() throws IOException {
     Path tests = Path.of("modules/client/src/test/java/io/varve/client");
     Path containerTests = Path.of("modules/testcontainers/src/test/java/io/varve/container");
     String source =
@@ -378,13 +354,11 @@ final class ClientExamplesIT {
             + Files.readString(tests.resolve("internal/http/NodeSelectorTest.java"))
             + Files.readString(containerTests.resolve("TestClientIT.java"));
     List<String> shown = new ArrayList<>();
-    // EmbeddedProjectIT runs the example of that section.
-    String text = Files.readString(document).replaceFirst("(?s)## As a library.*?\n## ", "## ");
-    Matcher blocks = JAVA.matcher(text);
+    Matcher blocks = JAVA.matcher(Files.readString(Path.of("docs/use/java-client.md")));
     while (blocks.find()) {
       shown.add(blocks.group(1));
     }
-    assertThat(shown).hasSize(examples);
+    assertThat(shown).hasSize(26);
     assertThat(shown).allSatisfy(block -> assertThat(words(source)).contains(words(block)));
   }
 

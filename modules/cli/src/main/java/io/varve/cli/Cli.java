@@ -1,7 +1,6 @@
 package io.varve.cli;
 
 import io.varve.cli.connection.NewTokenCommand;
-import io.varve.cli.formats.TimeArgument;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandGroups;
 import io.varve.cli.output.ExitCode;

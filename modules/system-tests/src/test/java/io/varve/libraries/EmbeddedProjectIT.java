@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Builds the programs of {@code docs/use/embedded.md} and the README as a project of their own. */
+/** Builds the program of {@code docs/use/embedded.md} as a project of its own. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class EmbeddedProjectIT {
   private static final Path SOURCES =
@@ -29,8 +29,6 @@ final class EmbeddedProjectIT {
 
   EmbeddedProjectIT(@TempDir Path directory) throws IOException {
     this.directory = directory;
-    String readme = Files.readString(Path.of("README.md"));
-    String example = block(readme.substring(readme.indexOf("## As a library")), "java");
     project =
         new UserProject(
             Path.of(System.getProperty("java.home")),
@@ -38,8 +36,7 @@ final class EmbeddedProjectIT {
             directory,
             text ->
                 text.replace("{{dependency}}", block(guide, "xml"))
-                    .replace("{{guide}}", block(guide, "java"))
-                    .replace("{{readme}}", example));
+                    .replace("{{guide}}", block(guide, "java")));
   }
 
   private static String block(String document, String language) {
@@ -69,11 +66,6 @@ final class EmbeddedProjectIT {
             "jackson-annotations",
             "jspecify",
             "error_prone_annotations");
-  }
-
-  @Test
-  void readme_undoesItsWrite() throws Exception {
-    assertThat(run("Readme")).isEqualTo("100\n");
   }
 
   @Test

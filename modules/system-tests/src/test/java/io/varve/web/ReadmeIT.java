@@ -24,7 +24,7 @@ final class ReadmeIT {
   void examples_printTheDocumentedOutput() throws Exception {
     ShellDocument.requireShell();
     ShellDocument written = ShellDocument.read(DOCUMENT);
-    assertThat(written.size()).isGreaterThan(10);
+    assertThat(written.size()).isGreaterThan(5);
     ShellDocument real = written.runWithCli(port);
     if (Boolean.getBoolean("varve.documents.write")) {
       real.write(DOCUMENT);

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * Puts bugs of {@code docs/internals/bugs-found.md} back into the source of the controller, and
- * expects the first thousand seeds of the simulation to find each of them.
+ * Puts known bugs back into the source of the controller, and expects the first thousand seeds of
+ * the simulation to find each of them.
  */
 @Tag("system")
 final class RecordedBugsTest {

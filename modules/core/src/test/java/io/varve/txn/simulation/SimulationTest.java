@@ -29,9 +29,7 @@ final class SimulationTest {
   private static final int STEPS = 250;
   private static final int ENOUGH_SEEDS = 200;
 
-  /**
-   * Seeds that showed a bug, by docs/internals/bugs-found.md; they run with any number of seeds.
-   */
+  /** Seeds that showed a bug. They run with any number of seeds. */
   private static final long[] FIXED_SEEDS = {26, 216, 496, 936};
 
   private static final Map<String, AtomicLong> EVENTS = Simulation.newTally();

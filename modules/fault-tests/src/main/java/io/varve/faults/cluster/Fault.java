@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * A fault of a cluster. {@link Nemesis} injects it; {@code docs/internals/cluster-faults.md}
- * describes it.
+ * A fault of a cluster. {@link Nemesis} injects it; {@code docs/internals/fault-tests.md} describes
+ * it.
  */
 public enum Fault {
   NONE(Layer.PROCESS, Victim.LEADER, Serving.ALL),

@@ -1,8 +1,7 @@
 /**
  * Runs the nodes of a cluster as processes, injects faults into their network, disks and processes,
- * and checks the responses that clients get meanwhile. See {@code
- * docs/internals/cluster-faults.md}, and {@code docs/internals/power-cuts.md} for {@link
- * io.varve.faults.powercut.PowerCutRun}.
+ * and checks the responses that clients get meanwhile. See {@code docs/internals/fault-tests.md},
+ * which also describes {@link io.varve.faults.powercut.PowerCutRun}.
  */
 @NullMarked
 package io.varve.faults.cluster;

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     showDefaultValues = true,
     mixinStandardHelpOptions = true,
-    description = "Runs one part of the soak test. See docs/internals/soak.md.",
+    description = "Runs one part of the soak test. See docs/internals/fault-tests.md.",
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {"0:PASS", "1:FAIL", "2:wrong arguments"})
 final class SoakCommand implements Callable<Integer> {
@@ -34,7 +34,7 @@ final class SoakCommand implements Callable<Integer> {
   int minRate = 200;
 
   @Option(names = "--record", description = "The file that gets a line for the part.")
-  Path record = Path.of("docs", "soak-record.csv");
+  Path record = Path.of("target", "soak-record.csv");
 
   @Option(names = "--build", hidden = true, description = "The commit, which the script passes.")
   String build = "";

@@ -9,46 +9,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests that the table in {@code docs/reference/dependencies.md} matches the SBOM, and that every
- * shipped library has an allowed license. With {@code -Dvarve.documents.write=true} the table is
- * written again.
- */
-final class DependenciesDocumentTest {
-  private static final Path DOCUMENT = Path.of("docs", "reference", "dependencies.md");
+/** Tests that every library in the bill of materials has an allowed license. */
+final class ShippedLicensesTest {
   private static final Path SBOM = Path.of("target", "classes").resolve(Sbom.PATH);
-  private static final String BEGIN = "<!-- libraries -->\n";
-  private static final String END = "<!-- end of libraries -->\n";
-  private static final String HEAD = "| Library | Version | Licence |\n|---|---|---|\n";
 
   private static Sbom built() throws IOException {
     return Sbom.require(Files.exists(SBOM) ? Files.readAllBytes(SBOM) : null);
-  }
-
-  @Test
-  void document_listsTheShippedLibraries() throws IOException {
-    String document = Files.readString(DOCUMENT);
-    int begin = document.indexOf(BEGIN) + BEGIN.length();
-    int end = document.indexOf(END);
-    assertThat(begin).isGreaterThan(BEGIN.length());
-    assertThat(end).isGreaterThanOrEqualTo(begin);
-    String expected =
-        document.substring(0, begin) + table(built().shipped()) + document.substring(end);
-    if (Boolean.getBoolean("varve.documents.write")) {
-      Files.writeString(DOCUMENT, expected);
-      return;
-    }
-    assertThat(document)
-        .as(
-            "what is shipped has changed: look at it, then write %s by"
-                + " -Dvarve.documents.write=true",
-            DOCUMENT)
-        .isEqualTo(expected);
   }
 
   @Test
@@ -104,26 +74,5 @@ final class DependenciesDocumentTest {
     Sbom sbom = Sbom.parse(json.getBytes(StandardCharsets.UTF_8));
     assertThat(sbom.libraries()).hasSize(4);
     assertThat(sbom.shipped()).containsExactly(a, b);
-  }
-
-  private static String table(List<Library> libraries) {
-    return HEAD
-        + libraries.stream().map(DependenciesDocumentTest::row).collect(Collectors.joining());
-  }
-
-  private static String row(Library library) {
-    String taken = LicenceRules.taken(library);
-    String others =
-        library.licences().stream()
-            .filter(licence -> !licence.equals(taken))
-            .collect(Collectors.joining(", "));
-    return "| `"
-        + library.coordinates()
-        + "` | "
-        + library.version()
-        + " | "
-        + taken
-        + (others.isEmpty() ? "" : " (taken of several; also offered: " + others + ")")
-        + " |\n";
   }
 }

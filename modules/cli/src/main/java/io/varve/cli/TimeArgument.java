@@ -1,4 +1,4 @@
-package io.varve.cli.formats;
+package io.varve.cli;
 
 import io.varve.client.history.HistoryPoint;
 import java.math.BigDecimal;
@@ -22,11 +22,10 @@ import picocli.CommandLine.TypeConversionException;
  * Parses the value of every option of type {@link Instant}, {@link Duration} or {@link
  * HistoryPoint}.
  */
-public final class TimeArgument {
+final class TimeArgument {
 
   /** The accepted forms, for the help of an option. */
-  public static final String FORMS =
-      "10m (ago; also s, h, d, w), 2026-12-01 or 2026-12-01T12:00:00Z";
+  static final String FORMS = "10m (ago; also s, h, d, w), 2026-12-01 or 2026-12-01T12:00:00Z";
 
   /** The units of a duration, from the largest to the smallest. */
   private enum Unit {
@@ -59,7 +58,7 @@ public final class TimeArgument {
    * Parses an age such as {@code 10m} or {@code 1h30m}, a date, or a date with a time. A date
    * stands for the start of its day. Without an offset, the zone of {@code clock} applies.
    */
-  public static Instant parse(String text, Clock clock) {
+  static Instant parse(String text, Clock clock) {
     Duration age = duration(text.replaceFirst(" ago$", ""));
     try {
       return age == null ? calendarTime(text.replace(' ', 'T'), clock) : clock.instant().minus(age);
@@ -69,7 +68,7 @@ public final class TimeArgument {
   }
 
   /** Parses a number as a revision, and anything else as a time. */
-  public static HistoryPoint parsePoint(String text, Clock clock) {
+  static HistoryPoint parsePoint(String text, Clock clock) {
     if (HistoryPoint.AtTag.isValid(text) && duration(text) == null) {
       return HistoryPoint.ofTag(text);
     }
@@ -79,7 +78,7 @@ public final class TimeArgument {
   }
 
   /** Parses a duration such as {@code 500ms}, {@code 1h30m}, {@code 1.5 days} or {@code PT30M}. */
-  public static Duration parseDuration(String text) {
+  static Duration parseDuration(String text) {
     Duration duration = duration(text);
     if (duration == null) {
       throw new TypeConversionException(
