@@ -31,7 +31,6 @@ markdown_extensions:
       slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}} # the same anchors as on GitHub
 
 not_in_nav: |
-  /docs/adr/0*
   /modules/
   /samples/
 
@@ -94,8 +93,11 @@ nav:
   - Internals:
       - Design:
           - docs/design.md
-          - docs/internals/design-decisions.md
-          - docs/adr/README.md
+          - docs/internals/storage.md
+          - docs/internals/service.md
+          - docs/internals/cluster.md
+          - docs/internals/clients.md
+          - docs/internals/etcd-and-evm.md
       - Change Varve:
           - CONTRIBUTING.md
           - docs/internals/development.md
