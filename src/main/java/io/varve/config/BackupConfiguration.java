@@ -12,22 +12,29 @@ import io.varve.checkpoint.CheckpointSettings;
 import io.varve.checkpoint.ErasureLookup;
 import io.varve.checkpoint.RestoreSource;
 import io.varve.cluster.ClusterNode;
+import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.standalone.BootstrapPreflight;
+import io.varve.config.DirectoryPreparation.NewStoreCheck;
 import io.varve.config.settings.BackupProperties;
 import io.varve.config.settings.LogProperties;
 import io.varve.config.settings.StoreProperties;
 import io.varve.jobs.WriteMonitor;
 import io.varve.log.BackupPin;
 import io.varve.metrics.BackupMeters;
+import io.varve.model.StoreId;
+import io.varve.model.api.StoreException;
 import io.varve.model.status.StoreState;
 import io.varve.store.DataDirectory;
 import io.varve.store.StoreManager;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -76,6 +83,49 @@ final class BackupConfiguration {
     return backup.isEnabled()
         ? backup.toSettings(checkpoints.uploadDirectory()).location().erasures(engine, clock)
         : ErasureLookup.NONE;
+  }
+
+  @Bean
+  NewStoreCheck newStoreCheck(
+      BackupProperties backup,
+      StoreProperties store,
+      CheckpointSettings checkpoints,
+      @Nullable ClusterSettings member,
+      InstantSource clock) {
+    if (!backup.isEnabled()) {
+      return NewStoreCheck.NONE;
+    } else if (store.recovery().newStore()) {
+      logger.warn(
+          "varve.recovery.new-store is true. Remove the setting after this start, or the server"
+              + " will start with an empty store after the loss of its disk");
+      return NewStoreCheck.NONE;
+    }
+    return () -> {
+      String doubt =
+          doubtAboutNewStore(backup.toSettings(checkpoints.uploadDirectory()).location());
+      if (doubt != null && (member == null || BootstrapPreflight.awaitNewCluster(member, clock))) {
+        throw new FailureAnalyzedException(
+            "The data directory %s has no store, and %s"
+                .formatted(store.dataDir().toAbsolutePath().normalize(), doubt),
+            "If the store is on another disk, mount that disk or correct varve.data-dir. If the"
+                + " store is lost, set varve.restore to the URL of its backup, as"
+                + " docs/operate/backup.md describes; with the Helm chart, set restore.from. To"
+                + " begin with an empty store, start once with varve.recovery.new-store=true.");
+      }
+    };
+  }
+
+  /** Returns why an empty disk may be a lost disk, or null if the backup has no store. */
+  private static @Nullable String doubtAboutNewStore(BackupLocation backup) {
+    try {
+      List<StoreId> stores = backup.storeIds();
+      return stores.isEmpty()
+          ? null
+          : "a new store would take the place of the backed-up data: %s has the stores %s."
+              .formatted(backup, stores);
+    } catch (StoreException e) {
+      return "it is unknown whether the backup has one. " + e.getMessage();
+    }
   }
 
   private static RestoreTarget target(@Nullable String text) {

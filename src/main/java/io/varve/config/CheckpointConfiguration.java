@@ -85,6 +85,7 @@ final class CheckpointConfiguration {
   @Bean
   DirectoryPreparation storePreparation(
       StoreProperties store,
+      DirectoryPreparation.NewStoreCheck newStore,
       CheckpointService checkpoints,
       @Nullable RestoreSource backup,
       @Nullable LogReplication cluster,
@@ -103,6 +104,7 @@ final class CheckpointConfiguration {
             && (!store.restoreIfEmpty() || isNewStore(store.dataDir(), member, clock));
     return new DirectoryPreparation(
         check,
+        newStore,
         checkpoints,
         restores && backup == null ? store.checkpointToRestore() : null,
         restores ? backup : null,

@@ -28,12 +28,22 @@ import org.jspecify.annotations.Nullable;
  */
 public record DirectoryPreparation(
     StartCheck check,
+    NewStoreCheck newStore,
     CheckpointService checkpoints,
     @Nullable String checkpointToRestore,
     @Nullable RestoreSource backupToRestore,
     @Nullable LogReplication replication,
     boolean restoresOnlyIfEmpty,
     boolean acceptDataLoss) {
+
+  /** Refuses a start that would create a store although the data may exist elsewhere. */
+  public interface NewStoreCheck {
+    /** Allows every new store. */
+    NewStoreCheck NONE = () -> {};
+
+    /** Throws if the empty data directory must not become a new store. */
+    void run();
+  }
 
   /**
    * Prepares the store. If the store has to leave its cluster, or was restored for a new cluster,
@@ -54,6 +64,11 @@ public record DirectoryPreparation(
         forceStandalone = new ForceStandalone(check.raftDirectory());
       }
       restores = willRestore();
+      if (checkpointToRestore == null
+          && backupToRestore == null
+          && !DataDirectory.hasStore(dataDirectory)) {
+        newStore.run();
+      }
       if (!restores) {
         DataDirectory.requireKnownFormat(dataDirectory);
       }

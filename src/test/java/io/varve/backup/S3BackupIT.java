@@ -281,9 +281,12 @@ final class S3BackupIT {
   @Tag("smoke")
   void server_outlastsAnUnusableBucketAndIsRestoredFromIt() throws Exception {
     String url = "s3://late/store";
+    String[] unchecked =
+        Stream.concat(Stream.of(backupTo(url)), Stream.of("--varve.recovery.new-store=true"))
+            .toArray(String[]::new);
     try (var proxy = new CuttingProxy(s3().port());
-        var source = start("source", S3Server.SECRET_KEY, proxy.endpoint(), backupTo(url));
-        var stranger = start("stranger", WRONG_SECRET, s3().endpoint(), backupTo(url));
+        var source = start("source", S3Server.SECRET_KEY, proxy.endpoint(), unchecked);
+        var stranger = start("stranger", WRONG_SECRET, s3().endpoint(), unchecked);
         S3Client admin = s3().client()) {
       assertUnusable(stranger.awaitStarted(), "Check the credentials");
       assertUnusable(source.awaitStarted(), "Create the bucket late");

@@ -90,6 +90,7 @@ final class StoreFixture implements AutoCloseable, MvccListener {
     new DirectoryPreparation(
             new StartCheck(
                 directory, directory.resolve("raft"), null, bound.recovery().leaveCluster()),
+            DirectoryPreparation.NewStoreCheck.NONE,
             checkpoints(),
             bound.checkpointToRestore(),
             null,

@@ -332,9 +332,13 @@ public record StoreProperties(
    *     from it, or although it is waiting for a repair from its cluster
    * @param leaveCluster whether a node may start as a standalone store although its cluster has
    *     other members; its store then gets a new id, as after a restore
+   * @param newStore whether an empty data directory becomes a new store although the continuous
+   *     backup has a store or cannot be read
    */
   public record Recovery(
-      @DefaultValue("false") boolean acceptDataLoss, @DefaultValue("false") boolean leaveCluster) {}
+      @DefaultValue("false") boolean acceptDataLoss,
+      @DefaultValue("false") boolean leaveCluster,
+      @DefaultValue("false") boolean newStore) {}
 
   /** The checkpoint to restore before the store opens, or null. */
   public @Nullable String checkpointToRestore() {

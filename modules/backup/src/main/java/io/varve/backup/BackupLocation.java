@@ -171,6 +171,13 @@ public final class BackupLocation {
     }
   }
 
+  /** Returns the ids of the stores at this location. Throws {@code BACKUP_UNAVAILABLE}. */
+  public List<StoreId> storeIds() {
+    try (ObjectStore objects = connect()) {
+      return storeIds(objects).toList();
+    }
+  }
+
   static Stream<StoreId> storeIds(ObjectStore objects) {
     return objects.directories().stream().filter(STORE_ID.asMatchPredicate()).map(StoreId::new);
   }

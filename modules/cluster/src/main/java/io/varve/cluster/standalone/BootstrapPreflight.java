@@ -31,7 +31,8 @@ public final class BootstrapPreflight {
    */
   public static boolean awaitNewCluster(ClusterSettings settings, InstantSource clock) {
     if (!settings.listed().getFirst().id().equals(settings.nodeId())) {
-      log.info("Ignoring varve.restore, because only the first member of a new cluster restores");
+      log.info(
+          "Ignoring varve.restore and the backup, because only the first member creates a store");
       return false;
     }
     // Spring's own hook waits for the end of the start.
@@ -58,7 +59,8 @@ public final class BootstrapPreflight {
           Handshake handshake = peerClient.handshake(other);
           if (handshake.isInCluster() && handshake.clusterName().equals(settings.clusterName())) {
             log.info(
-                "Ignoring varve.restore, because node {} already has the cluster's store",
+                "Ignoring varve.restore and the backup, because node {} already has the cluster's"
+                    + " store",
                 other.id());
             return false;
           }
@@ -72,7 +74,7 @@ public final class BootstrapPreflight {
       }
       if (!obstacle.equals(logged)) {
         log.info(
-            "The restore waits until all other nodes respond that they have no cluster. {}",
+            "The start waits until all other nodes respond that they have no cluster. {}",
             obstacle);
         logged = obstacle;
       }

@@ -1,0 +1,68 @@
+package io.varve.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.varve.VarveApplication;
+import io.varve.backup.ContinuousBackup;
+import io.varve.web.Api;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Tests the start of a server that has a continuous backup, but no store. */
+final class EmptyDiskIT {
+  @TempDir private Path temp;
+
+  private ConfigurableApplicationContext start(String data, String... more) {
+    Stream<String> usual = Stream.of("--varve.data-dir=" + temp.resolve(data), "--server.port=0");
+    return SpringApplication.run(
+        VarveApplication.class, Stream.concat(usual, Stream.of(more)).toArray(String[]::new));
+  }
+
+  private static Api api(ConfigurableApplicationContext context) {
+    return new Api(context.getEnvironment().getRequiredProperty("local.server.port", int.class));
+  }
+
+  @Test
+  void backupWithAStore_allowsOnlyARestoreOrARequestedNewStore() {
+    String bucket = "file:" + temp.resolve("bucket");
+    String backupUrl = "--varve.backup.url=" + bucket;
+    String storeId;
+    try (var context = start("lost", backupUrl)) {
+      storeId = api(context).put("/v1/kv/users/42", "Ada").storeId();
+      await().atMost(Duration.ofMinutes(1)).until(context.getBean(ContinuousBackup.class)::catchUp);
+    }
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> start("empty", backupUrl).close())
+          .rootCause()
+          .hasMessageContaining(storeId);
+    }
+
+    try (var context = start("empty", backupUrl, "--varve.restore=" + bucket)) {
+      assertThat(api(context).get("/v1/kv/users/42").body()).isEqualTo("Ada");
+    }
+    try (var context = start("new", backupUrl, "--varve.recovery.new-store=true")) {
+      assertThat(api(context).get("/v1/kv/users/42").status()).isEqualTo(404);
+    }
+  }
+
+  @Test
+  void unreadableBackup_stopsOnlyTheStartOnAnEmptyDisk() throws Exception {
+    String backupUrl = "--varve.backup.url=file:" + Files.createFile(temp.resolve("no-directory"));
+
+    assertThatThrownBy(() -> start("data", backupUrl).close())
+        .rootCause()
+        .hasMessageContaining("it is unknown whether the backup has one");
+
+    start("data").close();
+    start("data", backupUrl).close();
+  }
+}
