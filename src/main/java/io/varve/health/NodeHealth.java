@@ -120,6 +120,8 @@ public final class NodeHealth implements HealthIndicator {
       return null;
     } else if (backup.error() != null) {
       return "The backup fails. Run varve backup list to see why.";
+    } else if (backup.retentionError() != null) {
+      return "The backup cannot delete its old objects. Run varve backup list to see why.";
     }
     Duration age = backup.age();
     return age.compareTo(maxBackupAge) > 0

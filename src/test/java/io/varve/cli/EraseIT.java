@@ -151,7 +151,6 @@ final class EraseIT {
     assertThat(pending.code()).isEqualTo(3);
     assertThat(pending.out())
         .contains("state: pending", "varve hold rm " + hold, "varve checkpoint rm " + checkpoint);
-    assertThat(pending.err()).contains("The continuous backup at file:");
     assertThat(run(0, "hold rm " + hold).code()).isZero();
     node(0).kill();
     launch(0, backup);
@@ -164,7 +163,14 @@ final class EraseIT {
                     .allMatch(file -> file.toString().contains(checkpoint)));
     assertThat(run(0, "erasures").out()).contains("state: pending", checkpoint);
     assertThat(run(0, "checkpoint rm " + checkpoint).code()).isZero();
+    CommandLineRunner.Ended backedUp = run(0, "erase secrets/stripe --yes");
+    assertThat(backedUp.out()).contains("state: pending", "until about", "keep-age=0s");
+    assertThat(backedUp.err()).contains("No node has the data any more");
+    node(0).kill();
+    launch(0, backup, "--varve.backup.keep-age=0s", "--varve.backup.log-interval=200ms");
+    node(0).awaitStarted();
     awaitDone(0);
+    assertThat(secret.filesIn(directory.resolve("backup"))).isEmpty();
     assertGone(0, leaked);
     assertThat(run(0, "get secrets/stripe").out()).isEqualTo("rotated");
     assertThat(run(0, "backup verify file:" + directory.resolve("backup")).code()).isZero();

@@ -21,6 +21,7 @@ import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +80,9 @@ final class BackupsController {
     List<BackupsJson.Store> found =
         listing.stores().stream().map(catalog -> BackupsJson.Store.of(catalog, open)).toList();
     String error =
-        Stream.concat(Stream.ofNullable(enabled.error()), listing.problems().stream())
+        Stream.concat(
+                Stream.of(enabled.error(), enabled.retentionError()).filter(Objects::nonNull),
+                listing.problems().stream())
             .collect(Collectors.joining(" "));
     return new BackupsJson(enabled.location().toString(), error.isEmpty() ? null : error, found);
   }

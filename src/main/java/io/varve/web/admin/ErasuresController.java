@@ -20,7 +20,6 @@ import io.varve.web.openapi.ApiErrors;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -113,30 +112,29 @@ final class ErasuresController {
   private ErasureJson describe(ErasureJob.Status status, @Nullable FoundJson found) {
     Erasure erasure = status.erasure();
     Bytes name = Bytes.of(erasure.range().first());
+    List<Erasure.Obstacle> obstacles = new ArrayList<>(status.obstacles());
+    if (backup != null) {
+      obstacles.addAll(backup.obstaclesTo(erasure));
+    }
     return new ErasureJson(
         erasure.revision(),
-        status.obstacles().isEmpty() ? "done" : "pending",
+        obstacles.isEmpty() ? "done" : "pending",
         erasure.range().isSingle() ? name : null,
         erasure.range().isSingle() ? null : name,
         erasure.time(),
-        status.obstacles().stream()
+        obstacles.stream()
             .map(one -> new ObstacleJson(one.kind(), one.name(), one.detail()))
             .toList(),
-        copiesOutside(erasure),
+        copiesOutside(),
         found);
   }
 
-  private List<String> copiesOutside(Erasure erasure) {
+  private List<String> copiesOutside() {
     List<String> copies = new ArrayList<>();
     if (backup != null) {
       copies.add(
-          ("The continuous backup at %s contains the data until about %s. The backups of earlier"
-               + " stores at that location contain it until you delete them. Once the erasure is"
-               + " done, a restore deletes the erased values again, and turns the erased jobs into"
-               + " dead letters. A reader of the backup can still extract the data.")
-              .formatted(
-                  backup.location(),
-                  backup.forgetsBy(erasure.time()).truncatedTo(ChronoUnit.SECONDS)));
+          "A bucket with versioning, a replica of the backup, and an earlier varve.backup.url have"
+              + " the data until you delete it there.");
     }
     copies.add(
         "Backup files, exports and the disks of removed nodes have the data until you delete"
@@ -171,7 +169,8 @@ final class ErasuresController {
           long revision,
       @Schema(
               description =
-                  "The state of the erasure: `done` once no member holds a copy of the data.",
+                  "The state of the erasure: `done` once neither a member nor the continuous backup"
+                      + " holds a copy of the data.",
               allowableValues = {"pending", "done"},
               example = "pending")
           String state,
@@ -243,7 +242,9 @@ final class ErasuresController {
               example = "HOLD")
           Erasure.Obstacle.Kind kind,
       @Schema(
-              description = "The id of the hold, checkpoint or node; otherwise omitted.",
+              description =
+                  "The id of the hold, checkpoint or node, or of the store whose backup keeps the"
+                      + " data; otherwise omitted.",
               example = "3f2a9c01d4e5b678")
           @Nullable String name,
       @Schema(

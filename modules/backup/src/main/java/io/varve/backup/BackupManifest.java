@@ -13,6 +13,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.LongNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -22,6 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param formatVersion the version of the on-disk format
  * @param hasCopy whether the manifest was also written to {@link BackupCheckpoint#COPIES}, which
  *     version 0.3.0 did not do
+ * @param erasedTo the revision of the newest erasure whose data the checkpoint does not have, or 0
  */
 record BackupManifest(
     String storeId,
@@ -29,7 +31,8 @@ record BackupManifest(
     long ceiling,
     int formatVersion,
     List<File> files,
-    boolean hasCopy) {
+    boolean hasCopy,
+    long erasedTo) {
   /** The directory of the files, which are named by their hashes. */
   static final String FILES = "files";
 
@@ -95,6 +98,7 @@ record BackupManifest(
     try {
       ObjectNode fields = JSON.readValue(json, ObjectNode.class);
       var _ = fields.putIfAbsent("hasCopy", BooleanNode.FALSE);
+      var _ = fields.putIfAbsent("erasedTo", LongNode.valueOf(0));
       manifest = JSON.treeToValue(fields, BackupManifest.class);
     } catch (JacksonException _) {
       throw BackupErrors.damaged(path, "is not a valid manifest");

@@ -19,40 +19,119 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
   /** An upload that began this long ago is considered abandoned. */
   private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
 
-  /** Applies the retention at {@code now}, for as long as {@code mayDelete} returns true. */
-  void apply(Instant now, BooleanSupplier mayDelete) {
+  /**
+   * Applies the retention at {@code now}, for as long as {@code mayDelete} returns true. Returns
+   * false if the run must be repeated.
+   */
+  boolean apply(Instant now, BooleanSupplier mayDelete) {
+    // First, so that a server that may not delete fails before the long listings.
+    if (!delete(finishedUploads(), mayDelete)) {
+      return false;
+    }
     // In this order: an upload announces its files before it stores or reuses one, and withdraws
     // that only after its manifest is complete.
     Set<String> unused =
         new TreeSet<>(objects.list(storeId + "/" + BackupManifest.FILES, "").keySet());
-    List<String> obsolete = new ArrayList<>();
-    for (BackupCheckpoint upload :
-        BackupCheckpoint.list(objects, storeId, BackupCheckpoint.UPLOADING)) {
-      if (upload.createdAt().isBefore(now.minus(ABANDONED_AFTER))) {
-        obsolete.add(upload.path(storeId, BackupCheckpoint.UPLOADING));
-      } else {
-        keepFiles(
-            BackupManifest.read(objects, storeId, upload, BackupCheckpoint.UPLOADING), unused);
-      }
-    }
+    List<BackupCheckpoint> uploads =
+        BackupCheckpoint.list(objects, storeId, BackupCheckpoint.UPLOADING);
     BackupCatalog catalog = BackupCatalog.read(objects, storeId);
     List<BackupCheckpoint> all = catalog.checkpoints();
     if (all.isEmpty()) {
-      return;
+      return true;
     }
     int first = BackupCheckpoint.firstNeeded(all, now.minus(keepAge));
+    long erasedTo = Long.MAX_VALUE;
+    for (BackupCheckpoint kept : all.subList(first, all.size())) {
+      BackupManifest manifest = BackupManifest.readEither(objects, storeId, kept);
+      keepFiles(manifest, unused);
+      erasedTo = Math.min(erasedTo, manifest.erasedTo());
+    }
+    List<String> obsolete = abandoned(uploads, now, erasedTo, unused);
     for (BackupCheckpoint old : all.subList(0, first)) {
       obsolete.add(old.path(storeId, BackupCheckpoint.COPIES));
       obsolete.add(old.path(storeId, BackupCheckpoint.COMPLETE));
     }
-    all.subList(first, all.size())
-        .forEach(kept -> keepFiles(BackupManifest.readEither(objects, storeId, kept), unused));
     unused.stream()
         .filter(name -> name.matches("[0-9a-f]{64}"))
         .forEach(name -> obsolete.add(storeId + "/" + BackupManifest.FILES + "/" + name));
     obsolete.addAll(logBefore(all.get(first).revision(), catalog));
     obsolete.addAll(supersededErasures());
-    obsolete.stream().takeWhile(_ -> mayDelete.getAsBoolean()).forEachOrdered(objects::delete);
+    return delete(obsolete, mayDelete)
+        && finishErasures(erasedTo, all.get(first), catalog, mayDelete);
+  }
+
+  /** Returns whether all objects were deleted. */
+  private boolean delete(List<String> paths, BooleanSupplier mayDelete) {
+    for (String path : paths) {
+      if (!mayDelete.getAsBoolean()) {
+        return false;
+      }
+      objects.delete(path);
+    }
+    return true;
+  }
+
+  private List<String> finishedUploads() {
+    List<BackupCheckpoint> complete = BackupCheckpoint.listComplete(objects, storeId);
+    return BackupCheckpoint.list(objects, storeId, BackupCheckpoint.UPLOADING).stream()
+        .filter(complete::contains)
+        .map(upload -> upload.path(storeId, BackupCheckpoint.UPLOADING))
+        .toList();
+  }
+
+  /**
+   * Returns the uploads that are old, or have erased data that no kept checkpoint has. Keeps the
+   * files of the other uploads.
+   */
+  private List<String> abandoned(
+      List<BackupCheckpoint> uploads, Instant now, long erasedTo, Set<String> unused) {
+    List<String> paths = new ArrayList<>();
+    for (BackupCheckpoint upload : uploads) {
+      BackupManifest manifest =
+          upload.createdAt().isBefore(now.minus(ABANDONED_AFTER))
+              ? null
+              : BackupManifest.read(objects, storeId, upload, BackupCheckpoint.UPLOADING);
+      if (manifest == null || manifest.erasedTo() < erasedTo) {
+        paths.add(upload.path(storeId, BackupCheckpoint.UPLOADING));
+      } else {
+        keepFiles(manifest, unused);
+      }
+    }
+    return paths;
+  }
+
+  /**
+   * Deletes the last objects that may have the data of the erasures up to {@code erasedTo}, and
+   * marks that data as gone. Returns false if such an object is still needed.
+   */
+  private boolean finishErasures(
+      long erasedTo, BackupCheckpoint oldest, BackupCatalog catalog, BooleanSupplier mayDelete) {
+    var marks = new ErasedMarks(objects, storeId);
+    if (erasedTo == 0 || erasedTo <= marks.read()) {
+      return true;
+    }
+    // In an idle store, no later checkpoint would ever make these objects obsolete.
+    List<String> rest = new ArrayList<>();
+    catalog.log().stream()
+        .filter(object -> !object.isHeartbeat() && object.last() == oldest.revision())
+        .forEach(object -> rest.add(object.path(storeId)));
+    if (!rest.isEmpty()
+        && catalog.log().stream().noneMatch(object -> object.previous() == oldest.revision())) {
+      return false; // the log must continue the checkpoint, which the next round ensures
+    }
+    objects
+        .list(DirectoryObjectStore.UNFINISHED, "")
+        .forEach(
+            (name, leftByCrash) -> {
+              if (leftByCrash.modified().isBefore(oldest.createdAt())) {
+                rest.add(DirectoryObjectStore.UNFINISHED + "/" + name);
+              }
+            });
+    if (!delete(rest, mayDelete) || !mayDelete.getAsBoolean()) {
+      return false;
+    }
+    marks.write(erasedTo);
+    return true;
   }
 
   private static void keepFiles(BackupManifest manifest, Set<String> unused) {

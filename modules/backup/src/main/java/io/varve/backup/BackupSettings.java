@@ -14,6 +14,14 @@ import java.time.Duration;
  */
 public record BackupSettings(
     BackupLocation location, Duration interval, Duration keepAge, Path uploadDirectory) {
+  /**
+   * The time between a checkpoint with erased data and the next checkpoint. Without it, a short
+   * {@code keepAge} would not remove that data any sooner than {@code interval} does.
+   */
+  Duration intervalAfterErasure() {
+    return keepAge.compareTo(interval) < 0 ? keepAge : interval;
+  }
+
   /** The file, beside {@code uploadDirectory}, that lists the backup directories that were used. */
   Path knownDirectoriesFile() {
     return uploadDirectory.resolveSibling(CheckpointSettings.BACKUP_DIRECTORIES);

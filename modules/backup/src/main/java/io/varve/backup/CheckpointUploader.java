@@ -101,6 +101,11 @@ final class CheckpointUploader {
     pacer = new UploadPacer(() -> store.visible().value(), System::nanoTime);
     try {
       Path database = Files.createDirectories(directory).resolve("db");
+      long erasedTo = store.eraser().erasedTo(); // first, because a later copy is clean too
+      var marks = new ErasedMarks(objects, store.storeId());
+      if (erasedTo < store.eraser().newest() && erasedTo < marks.read()) {
+        marks.write(erasedTo); // the previous leader had finished an erasure, but this node has not
+      }
       CheckpointDescriptor created = store.checkpoint(database);
       Instant createdAt =
           Instant.ofEpochMilli(Math.max(store.clock().millis(), store.logExport().lastTimeMs()));
@@ -111,7 +116,8 @@ final class CheckpointUploader {
               created.ceiling().value(),
               created.formatVersion(),
               hash(database),
-              true);
+              true,
+              erasedTo);
       return upload(store, manifest, createdAt, database, damaged, completion);
     } catch (IOException e) {
       throw isDropped

@@ -5,6 +5,7 @@ import io.varve.checkpoint.CheckpointEngine;
 import io.varve.log.BackupPin;
 import io.varve.model.StoreId;
 import io.varve.model.api.StoreException;
+import io.varve.model.history.Erasure;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;
 import java.time.Duration;
@@ -71,6 +72,11 @@ public final class ContinuousBackup implements AutoCloseable {
     final StoreId storeId;
     final LogUploader uploader;
     final BackupHealer healer;
+    final RetentionSchedule retention;
+    final BackedUpErasures erasures;
+
+    /** The newest erasure that the files of the store had passed in the last round of the log. */
+    volatile long erasedTo;
 
     /** The full listing after which the healer last ran. Used by the thread of checkpoints. */
     long healedListing;
@@ -97,6 +103,10 @@ public final class ContinuousBackup implements AutoCloseable {
       this.uploader =
           new LogUploader(objects, storeId, pin, counters, ContinuousBackup.this::keptSince);
       this.healer = new BackupHealer(objects, storeId, uploader);
+      this.retention =
+          new RetentionSchedule(
+              new BackupRetention(objects, storeId, settings.keepAge()), counters);
+      this.erasures = new BackedUpErasures(objects, storeId, settings);
     }
   }
 
@@ -143,13 +153,20 @@ public final class ContinuousBackup implements AutoCloseable {
           } finally {
             backup.isWriting = isWriting;
           }
+          refreshErasures(store, backup);
         });
   }
 
+  private void refreshErasures(MvccStore store, StoreBackup backup) {
+    backup.erasures.refresh(store.eraser().newest(), backup.uploader, keptSince());
+    backup.erasedTo = store.eraser().erasedTo();
+  }
+
   /**
-   * Uploads a checkpoint and applies the retention, if the newest checkpoint is too old, is
-   * damaged, or is not continued by the log. After each full listing of the log, this method first
-   * heals the backup. If nothing is due, the call does no work. Called by one thread at a time.
+   * Uploads a checkpoint if the newest checkpoint is too old, is damaged, or is not continued by
+   * the log. Then applies the retention, if that is due. After each full listing of the log, this
+   * method first heals the backup. If nothing is due, the call does no work. Called by one thread
+   * at a time.
    */
   public void uploadCheckpointIfDue() {
     StoreBackup backup = current;
@@ -158,7 +175,7 @@ public final class ContinuousBackup implements AutoCloseable {
     if (backup == null
         || !backup.isWriting
         || isPaused
-        || !(isDue(backup, now) || isHealingDue(backup))) {
+        || !(isDue(backup, now) || isHealingDue(backup) || isRetentionDue(backup))) {
       return;
     }
     if (checkpointStep.run(this::healAndUploadCheckpoint)) {
@@ -175,24 +192,32 @@ public final class ContinuousBackup implements AutoCloseable {
       return true;
     }
     BackupCheckpoint newest = catalog.checkpoints().getLast();
+    Duration interval =
+        backup.erasures.predates(newest, backup.erasedTo)
+            ? settings.intervalAfterErasure()
+            : settings.interval();
     return !catalog.chains().getLast().continues(newest)
         || backup.healer.isUnusable(newest)
         || (fullSince == null && backup.uploader.hasOtherKey(newest))
         || (fullSince == null
-            && isIntervalOver(newest.createdAt(), now)
-            && isIntervalOver(backup.checkpointedAt, now));
+            && isOver(interval, newest.createdAt(), now)
+            && isOver(interval, backup.checkpointedAt, now));
   }
 
   /**
    * Whether the interval since the last checkpoint has passed. A checkpoint time in the future
    * comes from a wrong clock, and must not postpone checkpoints.
    */
-  private boolean isIntervalOver(Instant since, Instant now) {
-    return Duration.between(since, now).abs().compareTo(settings.interval()) >= 0;
+  private static boolean isOver(Duration interval, Instant since, Instant now) {
+    return Duration.between(since, now).abs().compareTo(interval) >= 0;
   }
 
   private Instant keptSince() {
     return clock.instant().minus(settings.keepAge());
+  }
+
+  private boolean isRetentionDue(StoreBackup backup) {
+    return backup.retention.isDue(backup.uploader.catalog(), clock.instant());
   }
 
   private static boolean isHealingDue(StoreBackup backup) {
@@ -215,6 +240,13 @@ public final class ContinuousBackup implements AutoCloseable {
     if (store.state() == StoreState.OPEN && isDue(backup, clock.instant())) {
       uploadCheckpoint(store, backup);
     }
+    if (isRetentionDue(backup)) {
+      // A store that has stopped may depend on the earlier moments of its backup.
+      backup.retention.run(
+          clock.instant(), () -> store.state() == StoreState.OPEN && isLeader(store));
+      backup.uploader.refresh();
+      refreshErasures(store, backup);
+    }
   }
 
   private void uploadCheckpoint(MvccStore store, StoreBackup backup) throws InterruptedException {
@@ -229,17 +261,7 @@ public final class ContinuousBackup implements AutoCloseable {
     }
     backup.checkpointedAt = clock.instant();
     backup.uploader.refresh();
-    try {
-      objects.delete(uploaded.path(backup.storeId, BackupCheckpoint.UPLOADING));
-      new BackupRetention(objects, backup.storeId, settings.keepAge())
-          .apply(clock.instant(), () -> isLeader(store));
-    } catch (StoreException e) {
-      counters.failures.increment();
-      log.warn(
-          "The checkpoint is complete, but old objects cannot be deleted; the next checkpoint tries"
-              + " again. {}",
-          e.getMessage());
-    }
+    backup.retention.request();
   }
 
   private boolean isLeader(MvccStore store) {
@@ -381,12 +403,15 @@ public final class ContinuousBackup implements AutoCloseable {
     return new BackupVerifier(objects, _ -> {}).restoresNewest(catalog);
   }
 
-  /**
-   * Returns the time by which the retention deletes the last object with data that was erased at
-   * {@code time}.
-   */
-  public Instant forgetsBy(Instant time) {
-    return time.plus(settings.interval().multipliedBy(2)).plus(settings.keepAge());
+  /** Returns the parts of the backup that may have the data of an erasure. Sends no request. */
+  public List<Erasure.Obstacle> obstaclesTo(Erasure erasure) {
+    StoreBackup backup = current;
+    if (backup == null || !backup.storeId.equals(stores.get().storeId())) {
+      return List.of(BackedUpErasures.unread());
+    }
+    String error = error();
+    return backup.erasures.obstacles(
+        erasure, error == null ? retentionError() : error, clock.instant());
   }
 
   public BackupLocation location() {
@@ -451,6 +476,12 @@ public final class ContinuousBackup implements AutoCloseable {
         .filter(Objects::nonNull)
         .findFirst()
         .orElse(null);
+  }
+
+  /** Why this node keeps failing to delete old objects, with a remedy; otherwise null. */
+  public @Nullable String retentionError() {
+    StoreBackup backup = current;
+    return backup != null && backup.isWriting ? backup.retention.error() : null;
   }
 
   /** Ends running uploads, and deletes their checkpoint. */

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /** Stores objects as files below a directory, which is created by the first write. Thread-safe. */
 final class DirectoryObjectStore implements ObjectStore {
   /** The directory in which files are written before they get their names. */
-  private static final String UNFINISHED = ".tmp";
+  static final String UNFINISHED = ".tmp";
 
   /** An unfinished file that is this much older than a new file was left by a crash. */
   private static final Duration ABANDONED_AFTER = Duration.ofHours(1);

@@ -313,7 +313,19 @@ final class S3ObjectStore implements ObjectStore {
 
   @Override
   public void delete(String path) {
-    var _ = call(() -> s3.deleteObject(request -> request.bucket(bucket).key(prefix + path)));
+    var _ =
+        call(
+            () -> {
+              try {
+                var _ = s3.deleteObject(request -> request.bucket(bucket).key(prefix + path));
+              } catch (AwsServiceException e) {
+                // Amazon S3 responds to a missing object with 204, Google Cloud Storage with 404.
+                if (!"NoSuchKey".equals(codeOf(e))) {
+                  throw e;
+                }
+              }
+              return path;
+            });
   }
 
   /**
@@ -355,7 +367,8 @@ final class S3ObjectStore implements ObjectStore {
 
   private String remedy(int status) {
     return switch (status) {
-      case 401, 403 -> "Check the credentials, and that they may list, get and put objects there.";
+      case 401, 403 ->
+          "Check the credentials, and that they may list, get, put and delete objects there.";
       case 404 -> "Create the bucket " + bucket + ", or correct the URL.";
       case 301, 307, 400 -> "Check varve.backup.region, varve.backup.endpoint and the credentials.";
       default -> "Check the health and the free space of the server.";

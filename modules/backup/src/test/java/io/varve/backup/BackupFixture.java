@@ -65,6 +65,7 @@ final class BackupFixture implements AutoCloseable {
   BackupEncryption encryption = BackupEncryption.NONE;
   Leadership leadership = Leadership.STANDALONE;
   Durability durability = Durability.SYNC_ON_COMMIT;
+  Duration keepAge = KEEP_AGE;
   long maxLogBytes = 1 << 30;
 
   private BackupPin pin = new BackupPin(maxLogBytes);
@@ -85,8 +86,7 @@ final class BackupFixture implements AutoCloseable {
         new BackupLocation("file:" + bucket, null, _ -> new ObservedObjects()).with(encryption);
     backup =
         new ContinuousBackup(
-            new BackupSettings(
-                location, INTERVAL, KEEP_AGE, checkpointSettings().uploadDirectory()),
+            new BackupSettings(location, INTERVAL, keepAge, checkpointSettings().uploadDirectory()),
             this::store,
             open -> leadership.confirm(open),
             pin,

@@ -501,7 +501,10 @@ final class ContinuousBackupTest {
         new BackupRetention(
             new DirectoryObjectStore(source.bucket), source.store().storeId(), Duration.ZERO);
     source.onCall =
-        once("create", "/checkpoints/", () -> retention.apply(clock.instant(), () -> true));
+        once(
+            "create",
+            "/checkpoints/",
+            () -> assertThat(retention.apply(clock.instant(), () -> true)).isTrue());
 
     source.upload();
 
@@ -532,6 +535,7 @@ final class ContinuousBackupTest {
     }
 
     assertThat(source.backup().error()).isNull();
+    assertThat(source.backup().retentionError()).contains("Old objects cannot be deleted");
     assertThat(source.backup().age()).isEqualTo(Duration.ofMillis(1));
     assertThat(source.objects("checkpoints")).hasSize(14);
     assertThat(source.objects("log")).hasSizeBetween(before + 1, before + 50);

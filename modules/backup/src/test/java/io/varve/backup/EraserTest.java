@@ -25,7 +25,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
 import org.jspecify.annotations.NullMarked;
@@ -114,6 +118,123 @@ final class EraserTest {
       assertThatThrownBy(() -> past.get(KEY)).hasMessageContaining("pruned");
       assertThat(past.get(Key.of("other"))).extracting(Entry::value).isEqualTo(Value.of("old"));
     }
+  }
+
+  private Erasure eraseBackedUpSecret() {
+    var _ = backUpSecret();
+    clock.advance(BackupFixture.INTERVAL);
+    source.upload();
+    rotateAndErase();
+    source.upload();
+    return source.store().eraser().list().getLast();
+  }
+
+  private void assertBackupIsClean(Erasure erasure) throws IOException {
+    assertThat(source.backup().obstaclesTo(erasure)).isEmpty();
+    assertThat(secret.filesIn(source.bucket)).isEmpty();
+    var _ = source.put("after", "the erasure");
+    source.upload();
+    assertThat(source.location().verify(_ -> {})).hasSize(1);
+    assertThat(source.backup().counters().gaps()).isZero();
+    try (var target = new BackupFixture(temp.resolve("target"), source.bucket, clock)) {
+      var _ = target.restore(source.location(), null);
+      assertThat(target.digest()).isEqualTo(source.digest());
+    }
+  }
+
+  @Test
+  void backupOfAnIdleStore_isAnObstacleUntilTheTimeThatItNames() throws IOException {
+    Erasure erasure = eraseBackedUpSecret();
+    Instant next =
+        source.catalog().checkpoints().getLast().createdAt().plus(BackupFixture.INTERVAL);
+    Instant end = next.plus(BackupFixture.KEEP_AGE).truncatedTo(ChronoUnit.SECONDS);
+    assertThat(source.backup().obstaclesTo(erasure))
+        .map(Erasure.Obstacle::detail)
+        .singleElement(STRING)
+        .contains("until about " + end, "varve.backup.keep-age=0s");
+
+    clock.advance(Duration.between(clock.instant(), next));
+    source.upload();
+    clock.advance(BackupFixture.KEEP_AGE.minusMinutes(1));
+    source.upload();
+    assertThat(source.backup().obstaclesTo(erasure)).hasSize(1);
+    assertThat(secret.filesIn(source.bucket)).isNotEmpty();
+    clock.advance(Duration.ofMinutes(1));
+    source.upload();
+
+    assertBackupIsClean(erasure);
+  }
+
+  @Test
+  void keepAgeOfZero_removesTheDataAtOnce_alsoFromInterruptedUploads() throws IOException {
+    var _ = backUpSecret();
+    clock.advance(BackupFixture.INTERVAL);
+    source.onCall = refuse("create", "/checkpoints/");
+    source.upload();
+    rotateAndErase();
+    Erasure erasure = source.store().eraser().list().getLast();
+    Files.writeString(source.bucket.resolve(".tmp/1"), secret.text());
+    source.close();
+
+    source.onCall = (_, _) -> {};
+    source.keepAge = Duration.ZERO;
+    source.start();
+    source.upload();
+    source.upload();
+
+    assertBackupIsClean(erasure);
+  }
+
+  private static BiConsumer<String, String> refuse(String refusedCall, String directory) {
+    return (call, path) -> {
+      if (call.equals(refusedCall) && path.contains(directory)) {
+        throw BackupErrors.unavailable("the bucket", "The test refuses this request.");
+      }
+    };
+  }
+
+  @Test
+  void retentionThatStopsAfterTheManifests_isAnObstacle_alsoAfterARestart() throws IOException {
+    Erasure erasure = eraseBackedUpSecret();
+    source.onCall = refuse("delete", "/files/");
+    source.keepAge = Duration.ZERO;
+    for (int start = 0; start < 2; start++) {
+      source.close();
+      source.start();
+      IntStream.range(0, 10).forEach(_ -> source.upload());
+      assertThat(source.backup().obstaclesTo(erasure))
+          .map(Erasure.Obstacle::detail)
+          .singleElement(STRING)
+          .contains("cannot be deleted", "refuses this request");
+    }
+
+    source.onCall = (_, _) -> {};
+    clock.advance(Duration.ofMinutes(5));
+    source.upload();
+
+    assertThat(source.backup().retentionError()).isNull();
+    assertBackupIsClean(erasure);
+  }
+
+  @Test
+  void backupOfAReplacedStore_isAnObstacleUntilItIsDeleted() throws IOException {
+    var _ = backUpSecret();
+    String replaced = source.store().storeId().text();
+    source.keepAge = Duration.ZERO;
+    var _ = source.restore(source.location(), null);
+    source.store().holds().list().forEach(hold -> source.store().holds().release(hold.id()));
+    rotateAndErase();
+    Erasure erasure = source.store().eraser().list().getLast();
+    source.upload();
+    source.upload();
+    assertThat(source.backup().obstaclesTo(erasure))
+        .map(Erasure.Obstacle::name)
+        .containsExactly(replaced);
+
+    FileUtils.deleteDirectory(source.bucket.resolve(replaced).toFile());
+    source.upload();
+
+    assertBackupIsClean(erasure);
   }
 
   @Test

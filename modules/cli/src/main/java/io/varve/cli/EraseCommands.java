@@ -43,7 +43,8 @@ final class EraseCommands {
       description = {
         "Removes the old versions of a key or a prefix from every file of every node.",
         "Exits with 1 if it finds no old value, and with 3 if the erasure is still pending. The"
-            + " server then continues the erasure in the background."
+            + " server then continues the erasure in the background. A continuous backup keeps an"
+            + " erasure pending until varve.backup.keep-age has passed."
       })
   static ExitCode erase(
       @Mixin CommandContext context,
@@ -78,6 +79,9 @@ final class EraseCommands {
     ErasureInfo.Found found = ordered.found();
     context.printer().one(describe(erasure, found));
     if (context.printer().isText()) {
+      if (waitsOnlyForBackup(erasure)) {
+        context.shell().err().println("No node has the data any more, but the backup does.");
+      }
       erasure.copiesOutside().forEach(context.shell().err()::println);
     }
     if (found != null) {
@@ -139,7 +143,7 @@ final class EraseCommands {
 
   /**
    * Waits until the erasure is done, until the erasure is blocked by a hold or a checkpoint that
-   * the user must remove, or until the time limit passes.
+   * the user must remove, until only the backup keeps the data, or until the time limit passes.
    */
   private static ErasureInfo await(VarveAdmin admin, ErasureInfo ordered, Duration limit)
       throws InterruptedException {
@@ -147,6 +151,7 @@ final class EraseCommands {
     ErasureInfo erasure = ordered;
     while (!erasure.done()
         && !needsUser(erasure)
+        && !waitsOnlyForBackup(erasure)
         && System.nanoTime() - startNanos < limit.toNanos()) {
       Thread.sleep(POLL_INTERVAL);
       erasure =
@@ -160,6 +165,13 @@ final class EraseCommands {
 
   private static boolean needsUser(ErasureInfo erasure) {
     return erasure.waitingFor().stream().anyMatch(obstacle -> LASTING.contains(obstacle.kind()));
+  }
+
+  /** A backup's obstacle names a store only if the obstacle lasts. */
+  private static boolean waitsOnlyForBackup(ErasureInfo erasure) {
+    return !erasure.done()
+        && erasure.waitingFor().stream()
+            .allMatch(obstacle -> obstacle.kind().equals("BACKUP") && obstacle.name() != null);
   }
 
   @Command(

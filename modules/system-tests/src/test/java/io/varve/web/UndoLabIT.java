@@ -106,7 +106,10 @@ final class UndoLabIT {
       }
       awaitLong(() -> admin.count(VarveScan.prefix("web/sessions/")) == 0);
       var _ = admin.admin().erase(EraseOptions.key(AgedStore.ERASED_KEY));
-      awaitLong(() -> admin.admin().erasures().getFirst().done());
+      awaitLong( // the backup keeps the value for days
+          () ->
+              admin.admin().erasures().getFirst().waitingFor().stream()
+                  .allMatch(obstacle -> obstacle.kind().equals("BACKUP")));
     }
   }
 

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param revision the revision at which the erasure was ordered; this revision identifies the
  *     erasure
- * @param done whether the erased versions are gone from every member of the cluster
+ * @param done whether the erased versions are gone from every member of the cluster, and from the
+ *     continuous backup
  * @param waitingFor the things that still hold, or may hold, a copy of the erased versions; empty
  *     when the erasure is done
  * @param copiesOutside one sentence for each place that still has copies which Varve cannot erase
@@ -36,7 +37,8 @@ public record ErasureInfo(
    * @param kind {@code HOLD}, {@code CHECKPOINT}, {@code NODE}, {@code READER}, {@code BACKUP} or
    *     {@code WORK}. A hold or a checkpoint blocks the erasure until that hold or checkpoint is
    *     removed
-   * @param name the id of the hold, checkpoint or node; null for the other kinds
+   * @param name the id of the hold, checkpoint or node, or of the store whose backup keeps the
+   *     data; null if the obstacle ends soon by itself
    * @param detail a description, for people, of the obstacle and of how it ends
    */
   public record Obstacle(String kind, @Nullable String name, String detail) {}
