@@ -3,6 +3,7 @@ package io.varve.storage.rocksdb;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.storage.ColumnFamily;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import org.rocksdb.MutableColumnFamilyOptions;
@@ -11,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adapts two options of RocksDB while it runs: how many files at level 0 start a compaction, and
- * how many bytes one compaction may rewrite. Thread-safe.
+ * Adapts RocksDB's compactions while it runs: how many files at level 0 start a compaction, how
+ * many bytes one compaction may rewrite, and the {@link SstShape} of its files. Thread-safe.
  */
 final class CompactionTuner {
   private static final Logger log = LoggerFactory.getLogger(CompactionTuner.class);
@@ -32,22 +33,38 @@ final class CompactionTuner {
   /** The bound also cuts the files that a compaction writes, which must not become tiny. */
   private static final int MIN_COMPACTION_FILES = 2;
 
-  private record Tuning(int level0Files, long maxCompactionBytes) {}
+  /** Files are mostly index if the largest that fits is at most this many times the memory. */
+  private static final int DENSE_FILE_RATIO = 2;
 
   private final RocksDbDatabase database;
   private final LongSupplier freeBytes;
   private final RocksDbOptionsFactory options;
 
   @GuardedBy("this")
-  private final Map<ColumnFamily, Tuning> applied = new EnumMap<>(ColumnFamily.class);
+  private final Map<ColumnFamily, Map<String, String>> applied = new EnumMap<>(ColumnFamily.class);
 
   @GuardedBy("this")
   private boolean isPostponed;
+
+  @GuardedBy("this")
+  private boolean compacts;
 
   CompactionTuner(RocksDbDatabase database, RocksDbOptionsFactory options, LongSupplier freeBytes) {
     this.freeBytes = freeBytes;
     this.database = database;
     this.options = options;
+  }
+
+  /**
+   * Fits the options to the files that the store has. A database with files must be opened without
+   * automatic compactions, because RocksDB would start a compaction before it has these options.
+   */
+  void start(boolean autoCompactions) throws RocksDBException {
+    database.survey().start(this::update);
+    synchronized (this) {
+      compacts = autoCompactions;
+      update();
+    }
   }
 
   synchronized void postpone(boolean postpone) throws RocksDBException {
@@ -67,9 +84,9 @@ final class CompactionTuner {
             && deletions * BYTES_PER_DELETION
                 >= database.level0CompactionBytes(ColumnFamily.CURRENT);
     long maxBytes = maxCompactionBytes(freeBytes.getAsLong(), options.sstTargetBytes());
-    set(ColumnFamily.CURRENT, new Tuning(slowsScans ? 1 : files, maxBytes));
-    set(ColumnFamily.VERSIONS, new Tuning(files, maxBytes));
-    set(ColumnFamily.META, new Tuning(options.level0Trigger(false), maxBytes));
+    set(ColumnFamily.CURRENT, slowsScans ? 1 : files, maxBytes);
+    set(ColumnFamily.VERSIONS, files, maxBytes);
+    set(ColumnFamily.META, options.level0Trigger(false), maxBytes);
   }
 
   /**
@@ -82,26 +99,64 @@ final class CompactionTuner {
     return Math.clamp(files, MIN_COMPACTION_FILES, MAX_COMPACTION_FILES) * sstTargetBytes;
   }
 
+  /** Returns the options of a column family by RocksDB's names. */
+  private Map<String, String> named(
+      ColumnFamily family, SstShape shape, int level0Files, long maxBytes, boolean compacts) {
+    long fileBytes = Math.min(options.sstTargetBytes(), shape.maxFileBytes());
+    // A compaction within level 0 writes a single file, so only this bound limits its index.
+    boolean isDense = shape.maxFileBytes() <= DENSE_FILE_RATIO * database.survey().memoryBytes();
+    long compactionBytes =
+        isDense ? Math.min(maxBytes, MIN_COMPACTION_FILES * shape.maxFileBytes()) : maxBytes;
+    return Map.of(
+        "disable_auto_compactions", String.valueOf(!compacts),
+        "level0_file_num_compaction_trigger", String.valueOf(level0Files),
+        "max_compaction_bytes", String.valueOf(compactionBytes),
+        "target_file_size_base", String.valueOf(fileBytes),
+        "max_bytes_for_level_base",
+            String.valueOf(RocksDbOptionsFactory.BASE_LEVEL_FILES * fileBytes),
+        "block_based_table_factory", options.tableOptions(family, shape));
+  }
+
   @GuardedBy("this")
-  private void set(ColumnFamily family, Tuning tuning) {
-    var initial =
-        new Tuning(options.level0Trigger(false), MAX_COMPACTION_FILES * options.sstTargetBytes());
-    if (applied.getOrDefault(family, initial).equals(tuning)) {
+  private void set(ColumnFamily family, int level0Files, long maxBytes) {
+    Map<String, String> wanted =
+        named(family, database.survey().shape(), level0Files, maxBytes, compacts);
+    Map<String, String> before = applied.put(family, wanted);
+    if (before == null) {
+      long initialBytes = MAX_COMPACTION_FILES * options.sstTargetBytes();
+      before =
+          named(
+              family,
+              SstShape.USUAL,
+              options.level0Trigger(false),
+              initialBytes,
+              options.hasAutoCompactions());
+    }
+    Map<String, String> changes = new HashMap<>(wanted);
+    changes.entrySet().removeAll(before.entrySet());
+    if (changes.isEmpty()) {
       return;
     }
-    applied.put(family, tuning);
     try {
-      database
-          .db()
-          .setOptions(
-              database.family(family),
-              MutableColumnFamilyOptions.builder()
-                  .setLevel0FileNumCompactionTrigger(tuning.level0Files)
-                  .setMaxCompactionBytes(tuning.maxCompactionBytes)
-                  .build());
+      database.db().setOptions(database.family(family), toOptions(changes));
     } catch (RocksDBException e) {
       // As on a full disk. The option is in force by then, and Varve never reads that file.
       log.warn("RocksDB could not write its OPTIONS file: {}. Check the disk.", e.getMessage());
+    }
+  }
+
+  /**
+   * RocksDB can change the options of its tables at run time, but RocksJava's builder lacks them.
+   */
+  private static MutableColumnFamilyOptions toOptions(Map<String, String> named) {
+    try {
+      var constructor =
+          MutableColumnFamilyOptions.class.getDeclaredConstructor(String[].class, String[].class);
+      constructor.setAccessible(true);
+      return constructor.newInstance(
+          named.keySet().toArray(String[]::new), named.values().toArray(String[]::new));
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("Varve does not work with this version of rocksdbjni.", e);
     }
   }
 }

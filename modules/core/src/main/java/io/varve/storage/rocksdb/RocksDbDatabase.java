@@ -34,6 +34,7 @@ record RocksDbDatabase(
     RocksDB db,
     RocksDbHandles handles,
     Cache cache,
+    SstSurvey survey,
     Map<ColumnFamily, ColumnFamilyHandle> families,
     Map<ColumnFamily, RocksDbIngest.Target> ingestTargets,
     @Nullable ColumnFamilyHandle retired) {
@@ -74,6 +75,7 @@ record RocksDbDatabase(
 
     Map<ColumnFamily, ColumnFamilyHandle> families = new EnumMap<>(ColumnFamily.class);
     Map<ColumnFamily, RocksDbIngest.Target> targets = new EnumMap<>(ColumnFamily.class);
+    var survey = new SstSurvey(db, families, options.sstWriterBytes());
     int index = 0;
     for (ColumnFamily family : ColumnFamily.values()) {
       ColumnFamilyHandle handle = opened.get(index++);
@@ -84,11 +86,16 @@ record RocksDbDatabase(
           new RocksDbIngest.Target(
               db,
               handle,
-              new SstWriter.Format(files, fileSystem, options.sstTargetBytes()),
+              new SstWriter.Format(
+                  files,
+                  fileSystem,
+                  options.sstTargetBytes(),
+                  survey,
+                  bytes -> options.largeBlocks(cache, bytes)),
               ingestion));
     }
     ColumnFamilyHandle retired = index < opened.size() ? opened.get(index) : null;
-    return new RocksDbDatabase(db, handles, cache, families, targets, retired);
+    return new RocksDbDatabase(db, handles, cache, survey, families, targets, retired);
   }
 
   ColumnFamilyHandle family(ColumnFamily family) {

@@ -74,7 +74,10 @@ final class RocksDbOptionsFactory {
   private static final int INDEX_RESTART_INTERVAL = 16;
 
   /** About 1 % of the lookups of a missing row pass the filter. */
-  private static final int FILTER_BITS_PER_KEY = 10;
+  static final int FILTER_BITS_PER_KEY = 10;
+
+  /** The size of the first level below level 0, in files of the target size. */
+  static final int BASE_LEVEL_FILES = 4;
 
   /** A file is compacted again if half of this many consecutive rows are tombstones. */
   private static final int DELETION_WINDOW_ROWS = 4096;
@@ -92,6 +95,7 @@ final class RocksDbOptionsFactory {
   private final RocksDbSettings settings;
   private final RocksDbHandles handles;
   private final RocksDbStatistics statistics;
+  private final BloomFilter filter;
 
   private boolean autoCompactions = true;
 
@@ -99,6 +103,7 @@ final class RocksDbOptionsFactory {
     this.settings = settings;
     this.handles = handles;
     this.statistics = RocksDbStatistics.create(handles); // first, so closed last
+    this.filter = handles.own(new BloomFilter(FILTER_BITS_PER_KEY));
   }
 
   RocksDbStatistics statistics() {
@@ -108,6 +113,10 @@ final class RocksDbOptionsFactory {
   /** Sets whether column families compact by themselves, for the options created from now on. */
   void setAutoCompactions(boolean enabled) {
     autoCompactions = enabled;
+  }
+
+  boolean hasAutoCompactions() {
+    return autoCompactions;
   }
 
   long blockCacheBytes() {
@@ -126,6 +135,11 @@ final class RocksDbOptionsFactory {
 
   long sstTargetBytes() {
     return settings.sstTargetBytes();
+  }
+
+  /** The memory for the index and the filter of a file that a compaction writes. */
+  long sstWriterBytes() {
+    return Math.clamp(settings.blockCacheBytes() / 4, 8 * MIB, 32 * MIB);
   }
 
   Cache blockCache() {
@@ -272,9 +286,7 @@ final class RocksDbOptionsFactory {
   }
 
   private ColumnFamilyOptions ingested(Cache cache) {
-    // A compaction holds the index of its output in memory. A block of 4 KB has only one long key.
-    long blockBytes = hasLittleMemory() ? 6 * KIB : 4 * KIB;
-    ColumnFamilyOptions options = base(cache, blockBytes);
+    ColumnFamilyOptions options = base(cache, usualBlockBytes(ColumnFamily.VERSIONS));
     options
         .setWriteBufferSize(64 * KIB) // never written to
         .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES)
@@ -284,6 +296,11 @@ final class RocksDbOptionsFactory {
         .setLevel0StopWritesTrigger(20_000);
     options.setSoftPendingCompactionBytesLimit(0).setHardPendingCompactionBytesLimit(0);
     return options;
+  }
+
+  /** With little memory, larger blocks leave more of the cache to rows, and less to indexes. */
+  private long usualBlockBytes(ColumnFamily family) {
+    return hasLittleMemory() && family != ColumnFamily.META ? 6 * KIB : SstShape.USUAL_BLOCK_BYTES;
   }
 
   /** Returns the number of files at level 0 that triggers a compaction of an ingested table. */
@@ -318,7 +335,7 @@ final class RocksDbOptionsFactory {
         .setCompactionPriority(CompactionPriority.MinOverlappingRatio)
         .setLevelCompactionDynamicLevelBytes(true)
         .setTargetFileSizeBase(settings.sstTargetBytes())
-        .setMaxBytesForLevelBase(4 * settings.sstTargetBytes())
+        .setMaxBytesForLevelBase(BASE_LEVEL_FILES * settings.sstTargetBytes())
         .setMinWriteBufferNumberToMerge(1)
         .setInplaceUpdateSupport(false)
         .setForceConsistencyChecks(true)
@@ -336,6 +353,8 @@ final class RocksDbOptionsFactory {
     // Evicts all blocks of a file that a compaction has replaced. Otherwise they stay, and even a
     // tiny store fills the whole block cache with blocks that no read can reach.
     properties.setProperty("uncache_aggressiveness", "10000");
+    // Counts the index and the filter when a compaction decides where a file ends.
+    properties.setProperty("target_file_size_is_upper_bound", "true");
     ColumnFamilyOptions options = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties);
     Invariant.check(options != null, "RocksDB must accept the options that are set by name");
     return options;
@@ -354,12 +373,32 @@ final class RocksDbOptionsFactory {
         .setPinTopLevelIndexAndFilter(true)
         // The filter and the index of a file are in parts, so that a read which misses them in the
         // cache loads one small block.
-        .setFilterPolicy(handles.own(new BloomFilter(FILTER_BITS_PER_KEY)))
+        .setFilterPolicy(filter)
         .setPartitionFilters(true)
         .setIndexType(IndexType.kTwoLevelIndexSearch)
         .setMetadataBlockSize(INDEX_PART_BYTES)
+        // The size of a file then says how much memory its index can take. RocksDB goes by that
+        // size when it pins an index at level 0, and when it merges files within level 0.
+        .setEnableIndexCompression(false)
         .setIndexBlockRestartInterval(INDEX_RESTART_INTERVAL)
         .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinarySearch);
+  }
+
+  /** Returns the format of a file with {@linkplain SstShape#hasLargeBlocks large blocks}. */
+  BlockBasedTableConfig largeBlocks(Cache cache, long blockBytes) {
+    return table(cache, blockBytes).setMetadataBlockSize(blockBytes);
+  }
+
+  /**
+   * Returns the options of a table that follow the shape, in RocksDB's syntax. With long keys, the
+   * top levels of all open indexes could exceed the block cache, so they are not pinned.
+   */
+  String tableOptions(ColumnFamily family, SstShape shape) {
+    return "{block_size=%s;metadata_block_size=%s;pin_top_level_index_and_filter=%s}"
+        .formatted(
+            Math.max(usualBlockBytes(family), shape.blockBytes()),
+            Math.max(INDEX_PART_BYTES, shape.blockBytes()),
+            !shape.hasLargeBlocks());
   }
 
   IngestExternalFileOptions ingestion() {

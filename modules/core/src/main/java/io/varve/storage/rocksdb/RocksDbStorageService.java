@@ -138,13 +138,13 @@ public final class RocksDbStorageService implements StorageService {
           DBOptions dbOptions = options.database(createMissing);
           customizer.accept(dbOptions);
           StoreException known = new CorruptionMarker(directory.path()).recheck();
-          options.setAutoCompactions(known == null);
+          options.setAutoCompactions(createMissing && known == null);
           var store = new RocksDbStorageService(directory, options, handles, dbOptions, false);
           if (known != null) {
             var _ = store.damage.note(known);
           }
           directory.clearStaging();
-          store.tuner.update();
+          store.tuner.start(known == null);
           store.manifest.noteLength();
           return store;
         });

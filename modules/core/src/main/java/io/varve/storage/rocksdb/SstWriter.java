@@ -8,18 +8,33 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.EnvOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
+import org.rocksdb.TableFormatConfig;
 
-/** Writes rows to SST files in the staging directory. Used by one thread at a time. */
+/**
+ * Writes rows to SST files in the staging directory. A file ends at its target size, or when its
+ * index and filter take half of the memory that a compaction may take. Used by one thread at a
+ * time.
+ */
 final class SstWriter implements SortedRowWriter {
   private static final String OPERATION = "write SST files";
 
-  /** The options for writing files. */
-  record Format(Options options, EnvOptions fileSystem, long fileBytes) {}
+  /**
+   * The options for writing files.
+   *
+   * @param largeBlocks returns the format of a file whose blocks have the given size
+   */
+  record Format(
+      Options options,
+      EnvOptions fileSystem,
+      long fileBytes,
+      SstSurvey survey,
+      LongFunction<TableFormatConfig> largeBlocks) {}
 
   private enum State {
     OPEN,
@@ -39,7 +54,7 @@ final class SstWriter implements SortedRowWriter {
   private byte[] lastKey = new byte[256];
   private int lastKeyLength = -1;
   private long bytes;
-  private long bytesInFile;
+  private Tally inFile = new Tally(SstShape.USUAL_BLOCK_BYTES);
 
   /** {@code filePrefix} must be unique to this object. */
   SstWriter(Format format, String filePrefix) {
@@ -89,29 +104,48 @@ final class SstWriter implements SortedRowWriter {
     if (state != State.CLOSED) {
       state = State.CLOSED;
       closeWriter();
+      format.survey().removeStaged(files);
       deleteFiles();
     }
   }
 
   /** Returns the writer of the file for the next row. */
   private SstFileWriter file() throws RocksDBException {
-    if (writer != null && bytesInFile >= format.fileBytes()) {
+    if (writer != null && isFileFull()) {
       finishFile();
     }
     if (writer == null) {
       Path path = Path.of(filePrefix + files.size() + ".sst");
       files.add(path);
-      bytesInFile = 0;
-      writer = NativeLeakDetector.track(new SstFileWriter(format.fileSystem(), format.options()));
+      SstShape shape = format.survey().shape();
+      inFile = new Tally(shape.blockBytes());
+      writer = NativeLeakDetector.track(newWriter(shape));
       writer.open(path.toString());
     }
     return writer;
+  }
+
+  private boolean isFileFull() {
+    return inFile.bytes >= format.fileBytes()
+        || inFile.memoryBytes() >= format.survey().memoryBytes() / 2;
+  }
+
+  private SstFileWriter newWriter(SstShape shape) {
+    if (!shape.hasLargeBlocks()) {
+      return new SstFileWriter(format.fileSystem(), format.options());
+    }
+    try (var options = new Options(format.options())) { // the writer copies them
+      options.setTableFormatConfig(format.largeBlocks().apply(shape.blockBytes()));
+      return new SstFileWriter(format.fileSystem(), options);
+    }
   }
 
   private void finishFile() throws RocksDBException {
     if (writer != null) {
       writer.finish();
       closeWriter();
+      Path file = files.getLast();
+      format.survey().addStaged(file, inFile.profile(file.toFile().length()), inFile.memoryBytes());
     }
   }
 
@@ -161,7 +195,7 @@ final class SstWriter implements SortedRowWriter {
     System.arraycopy(key, 0, lastKey, 0, key.length);
     lastKeyLength = key.length;
     bytes += key.length + valueBytes;
-    bytesInFile += key.length + valueBytes;
+    inFile.add(key.length, valueBytes);
   }
 
   private void run(NativeStep step) {
@@ -175,6 +209,43 @@ final class SstWriter implements SortedRowWriter {
       if (!done) {
         state = State.BROKEN;
       }
+    }
+  }
+
+  /** Counts the rows of one file. Each row weighs as much as it fills of a block. */
+  private static final class Tally {
+    private final long blockBytes;
+    private long rows;
+    private long bytes;
+    private long weights;
+    private long weightedKeyBytes;
+
+    Tally(long blockBytes) {
+      this.blockBytes = blockBytes;
+    }
+
+    void add(int keyBytes, int valueBytes) {
+      long rowBytes = (long) keyBytes + valueBytes;
+      long weight = Math.min(rowBytes, blockBytes);
+      rows++;
+      bytes += rowBytes;
+      weights += weight;
+      weightedKeyBytes += keyBytes * weight;
+    }
+
+    /** The bytes of an index that has a whole key for each block. */
+    long indexBytes() {
+      return weightedKeyBytes / blockBytes;
+    }
+
+    long memoryBytes() {
+      return SstProfile.memoryBytes(indexBytes(), rows);
+    }
+
+    SstProfile profile(long fileBytes) {
+      long keyBytes = weightedKeyBytes / Math.max(1, weights);
+      return new SstProfile(
+          rows, keyBytes, bytes, Math.max(0, fileBytes - indexBytes()), indexBytes());
     }
   }
 
