@@ -20,8 +20,11 @@ import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityState;
+import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.health.application.LivenessStateHealthIndicator;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.WebServerSslBundle;
@@ -147,5 +150,17 @@ final class ClusterConfiguration {
   ClusterReadinessIndicator readinessStateHealthIndicator(
       ApplicationAvailability availability, ClusterNode member) {
     return new ClusterReadinessIndicator(availability, member);
+  }
+
+  /** Replaces Spring Boot's indicator of the same name, so that a hung node is restarted. */
+  @Bean
+  LivenessStateHealthIndicator livenessStateHealthIndicator(
+      ApplicationAvailability availability, ClusterNode member) {
+    return new LivenessStateHealthIndicator(availability) {
+      @Override
+      protected AvailabilityState getState(ApplicationAvailability application) {
+        return member.isHung() ? LivenessState.BROKEN : super.getState(application);
+      }
+    };
   }
 }

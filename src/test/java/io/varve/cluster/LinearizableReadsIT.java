@@ -96,6 +96,30 @@ final class LinearizableReadsIT {
     }
   }
 
+  @Test
+  void restartedNode_withoutALeader_servesOnlyItsBackup() {
+    startAll();
+    long revision = api(0).put("/v1/kv/x", "old").revision();
+    nodes.reversed().forEach(ConfigurableApplicationContext::close);
+    nodes.clear();
+
+    start(0);
+
+    Map<String, Function<Api, Response>> calls = new TreeMap<>();
+    for (String query :
+        List.of("consistency=local", "atLeast=" + revision, "revision=" + revision)) {
+      calls.put(query, api -> api.get("/v1/kv/x?" + query));
+    }
+    assertThat(statuses(calls)).allSatisfy((_, status) -> assertThat(status).isEqualTo(503));
+    assertThat(api(0).get("/v1/admin/backup?consistency=local").status()).isEqualTo(200);
+    assertThat(api(0).get("/livez").status()).isEqualTo(200);
+
+    start(1);
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .until(() -> api(0).get("/v1/kv/x?consistency=local").body().equals("old"));
+  }
+
   private void startAll() {
     IntStream.range(0, 3).forEach(this::start);
     await()

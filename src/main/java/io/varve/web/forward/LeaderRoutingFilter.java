@@ -39,6 +39,8 @@ public final class LeaderRoutingFilter implements ApiFilter {
   /** The header with the maximum age of the state that was read. */
   static final String LAG = "Varve-Lag";
 
+  private static final String BACKUP_PATH = "/v1/admin/backup";
+
   private static final Pattern REVISION = Pattern.compile("[0-9]{1,16}");
 
   /** How long to wait for a revision before the request is forwarded to the leader. */
@@ -141,7 +143,9 @@ public final class LeaderRoutingFilter implements ApiFilter {
   /** Whether a read asks for a state that this node has. Invalid queries are refused later. */
   private boolean allowsLocalRead(HttpServletRequest request, HttpServletResponse response)
       throws InterruptedException {
-    if (!node.hasTrustedStore()) {
+    // A backup file is how an operator saves the store of a node whose cluster is gone.
+    boolean isBackup = request.getRequestURI().equals(request.getContextPath() + BACKUP_PATH);
+    if (!(isBackup ? node.hasTrustedStore() : node.servesLocalReads())) {
       return false;
     }
     String consistency = value(request, QueryParameters.CONSISTENCY);
@@ -152,7 +156,8 @@ public final class LeaderRoutingFilter implements ApiFilter {
     }
     // Every node that has a revision has all of it.
     String revision = value(request, QueryParameters.REVISION);
-    revision = revision == null && consistency == null ? atLeast : revision;
+    revision =
+        revision == null && consistency == null && !node.isClockSkewed() ? atLeast : revision;
     return revision != null && hasReached(revision);
   }
 
@@ -231,8 +236,11 @@ public final class LeaderRoutingFilter implements ApiFilter {
         : request.sendTo(leader, response, isLeader);
   }
 
+  /** A follower with a wrong clock would hide keys that have not expired, or show expired keys. */
   private boolean isServedLocally(boolean isFollowerRead) throws InterruptedException {
-    return isFollowerRead ? node.awaitCurrent() : node.awaitCurrentAsLeader();
+    return isFollowerRead && !node.isClockSkewed()
+        ? node.awaitCurrent()
+        : node.awaitCurrentAsLeader();
   }
 
   /**

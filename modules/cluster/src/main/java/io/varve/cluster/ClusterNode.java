@@ -302,9 +302,28 @@ public final class ClusterNode implements AutoCloseable {
     return loop.status().stalls();
   }
 
-  /** False if the store must not serve even reads that accept an older state. */
+  /** Whether a restart of the Raft server hangs, or the controller has failed. */
+  public boolean isHung() {
+    return loop.status().isHung();
+  }
+
+  /** Whether no majority agrees with the clock by which this node hides expired keys. */
+  public boolean isClockSkewed() {
+    return loop.status().isClockSkewed();
+  }
+
+  /** False if the store is known to be wrong, and must not even be copied. */
   public boolean hasTrustedStore() {
     return store.isTrusted();
+  }
+
+  /**
+   * Whether the store may serve reads that accept an older state. Until a leader has checked it
+   * once since the start, the store may have commits that its cluster lacks.
+   */
+  public boolean servesLocalReads() {
+    NodeParts now = running;
+    return now != null && now.reads().divergence().wasConfirmed() && store.isTrusted();
   }
 
   /** Whether this node or another member has reported a fingerprint in its {@link NodeProfile}. */

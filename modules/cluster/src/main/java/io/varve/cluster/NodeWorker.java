@@ -258,6 +258,9 @@ final class NodeWorker {
   private void lead(long term) {
     try {
       store.lead(new RaftCommitLog.Leadership(term, this::propose), () -> observer.isElected(term));
+      if (store.isLeading()) {
+        parts.reads().divergence().confirmAsLeader();
+      }
     } catch (StoreException e) {
       if (e.code() == ErrorCode.STORAGE_CORRUPTED) {
         node.markFailed(); // after a restart, the store gets the entries again

@@ -79,6 +79,20 @@ final class OldDiskTest {
     assertWitnessLeavesAndKeepsTheWrite();
   }
 
+  @Test
+  void restartedNode_servesLocalReads_onlyOnceALeaderHasCheckedIt() throws IOException {
+    loseAWrite(true, 5);
+    await().atMost(TIMEOUT).until(absent.member()::servesLocalReads);
+    await().atMost(TIMEOUT).until(restored.member()::servesLocalReads);
+    restored.kill();
+    assertThat(absent.member().servesLocalReads()).as("without a majority").isTrue();
+    absent.kill();
+
+    witness.start();
+
+    assertThat(witness.member().servesLocalReads()).isFalse();
+  }
+
   /** The entries of both histories then have the same terms and indexes. */
   @Test
   void divergence_withEqualTermsAndIndexes_isDetected() throws IOException {

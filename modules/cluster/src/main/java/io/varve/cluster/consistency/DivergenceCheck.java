@@ -74,6 +74,7 @@ public final class DivergenceCheck implements LeaderRequestCheck {
   private volatile @Nullable PeerRegistry peers;
 
   private volatile boolean isStopped;
+  private volatile boolean wasConfirmed;
   private volatile @Nullable Inquiry inquiry;
 
   /**
@@ -99,6 +100,16 @@ public final class DivergenceCheck implements LeaderRequestCheck {
   /** Provides the connections, which exist only a moment after the first request can arrive. */
   public void start(PeerRegistry connections) {
     peers = connections;
+  }
+
+  /** Notes that this node has been elected, so that its commits are those of the cluster. */
+  public void confirmAsLeader() {
+    wasConfirmed = true;
+  }
+
+  /** Whether any leader has confirmed this store since the start of the process. */
+  public boolean wasConfirmed() {
+    return wasConfirmed && !divergence.isFound();
   }
 
   public void stop() {
@@ -190,6 +201,7 @@ public final class DivergenceCheck implements LeaderRequestCheck {
             || store.quarantine().isActive()
             || divergence.isFound()
             || ask(asked)) {
+          wasConfirmed = true;
           asked.decided.countDown();
           break;
         }

@@ -26,7 +26,7 @@ public final class NodeController {
    */
   private static final long RESTART_PAUSE_MS = 2_000;
 
-  /** How long the Raft server may take to stop or restart before each error in the log. */
+  /** How long the Raft server may take to stop or restart before the node counts as hung. */
   private static final long RESTART_TIMEOUT_MS = 60_000;
 
   /** How long an elected node keeps its term after its store has refused to take writes. */
@@ -229,17 +229,23 @@ public final class NodeController {
       }
       restartAtMs = step.nowMs() + RESTART_PAUSE_MS;
       server.repeat(Task.RESTART_SERVER, 0);
-    } else if (hasLasted(RESTART_TIMEOUT_MS)
-        && step.nowMs() - Math.max(restartAtMs, restartReportedMs) >= RESTART_TIMEOUT_MS) {
+    } else if (isRestartOverdue() && step.nowMs() - restartReportedMs >= RESTART_TIMEOUT_MS) {
       restartReportedMs = step.nowMs();
       step.log(
           Level.ERROR,
-          "The Raft server of node %s has not restarted within %s s. Check the disk of"
-              + " varve.cluster.dir. If the disk responds, take a thread dump, restart the process,"
-              + " and report this error",
+          "The Raft server of node %s has not restarted within %s s. The liveness probe"
+              + " fails until the process is restarted. Check the disk of varve.cluster.dir. If the"
+              + " disk responds, take a thread dump, and report this error",
           step.nodeId(),
           RESTART_TIMEOUT_MS / 1000);
     }
+  }
+
+  /** Whether one stop or start hangs. A restart that fails and is repeated does not count. */
+  private boolean isRestartOverdue() {
+    return state == MemberState.FAILED
+        && hasLasted(RESTART_TIMEOUT_MS)
+        && step.nowMs() - restartAtMs >= RESTART_TIMEOUT_MS;
   }
 
   /** Lets the store take writes, once in each term. */
@@ -300,6 +306,8 @@ public final class NodeController {
         couldLead,
         stall.stalls(),
         shutdown.removing(),
-        maintenance.isIdle());
+        maintenance.isIdle(),
+        clock.isSkewed(),
+        isRestartOverdue());
   }
 }

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param stalls how often the entries of this node have stopped committing while it led
  * @param removing see {@link Handshake#removing}
  * @param isIdle whether the cluster has been healthy and without writes for a while
+ * @param isClockSkewed whether no majority agrees with the clock of this node
+ * @param isHung whether only a restart of the process can bring this node back
  */
 public record NodeStatus(
     MemberState state,
@@ -29,7 +31,9 @@ public record NodeStatus(
     boolean couldLead,
     long stalls,
     String removing,
-    boolean isIdle) {
+    boolean isIdle,
+    boolean isClockSkewed,
+    boolean isHung) {
 
   static final long REFUSED = -1;
   static final long LEADING = -2;
@@ -37,7 +41,18 @@ public record NodeStatus(
   /** Returns the status of a node whose controller does not run. */
   public static NodeStatus of(MemberState state) {
     return new NodeStatus(
-        state, ShutdownPhase.RUNNING, false, false, null, -1, false, 0, "", false);
+        state,
+        ShutdownPhase.RUNNING,
+        false,
+        false,
+        null,
+        -1,
+        false,
+        0,
+        "",
+        false,
+        false,
+        state == MemberState.FAILED);
   }
 
   /**

@@ -52,6 +52,34 @@ final class NodeControllerTest {
   }
 
   @ParameterizedTest
+  @EnumSource(names = {"CLOSING", "FAILED"})
+  void stopOrStartThatHangs_makesTheNodeHung_untilItEnds(Health health) {
+    node.health = health;
+    node.tick(0);
+    node.tick(59_000);
+    assertThat(node.status.isHung()).isFalse();
+
+    node.tick(3_000);
+    assertThat(node.status.isHung()).isTrue();
+
+    node.health = Health.RUNNING;
+    node.tick(100);
+    assertThat(node.status.isHung()).isFalse();
+  }
+
+  /** A new process would fail in the same way, as on a full disk. */
+  @Test
+  void restartsThatKeepFailing_doNotMakeTheNodeHung() {
+    node.health = Health.FAILED;
+
+    for (int round = 0; round < 20; round++) {
+      node.tick(10_000);
+      assertThat(node.settle()).contains(Task.RESTART_SERVER);
+      assertThat(node.status.isHung()).isFalse();
+    }
+  }
+
+  @ParameterizedTest
   @EnumSource(names = {"DUPLICATE", "DIVERGED"})
   void duplicateOrDivergedNode_neverRejoins(MemberState state) {
     node.tick(0);

@@ -86,6 +86,11 @@ public final class ClusterMember implements Node {
   }
 
   @Override
+  public boolean servesLocalReads() {
+    return node.servesLocalReads();
+  }
+
+  @Override
   public boolean awaitCurrent() {
     try {
       return node.awaitCurrent();

@@ -33,6 +33,9 @@ public sealed interface Node permits ClusterMember, StandaloneNode {
    */
   boolean awaitCurrent();
 
+  /** Whether the store may serve serializable reads without asking a leader. */
+  boolean servesLocalReads();
+
   /**
    * Sends a request to another member. The result fails with {@link java.net.ConnectException} if
    * the member has certainly not received the request.

@@ -55,6 +55,11 @@ public final class StandaloneNode implements Node {
   }
 
   @Override
+  public boolean servesLocalReads() {
+    return true;
+  }
+
+  @Override
   public boolean awaitCurrent() {
     return true;
   }

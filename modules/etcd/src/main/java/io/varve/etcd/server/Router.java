@@ -85,7 +85,7 @@ final class Router {
     return retry(
         call,
         () -> {
-          if (!isSerializable && !node.awaitCurrent()) {
+          if (!(isSerializable && node.servesLocalReads()) && !node.awaitCurrent()) {
             throw EtcdError.NO_LEADER.exception();
           }
           Keyspace keyspace = initialized(keyspaces.current());
