@@ -66,11 +66,12 @@ final class ArchitectureTest {
           Map.entry("log", Set.of("model")),
           Map.entry("memtable", Set.of("model", "log")),
           Map.entry("commit", Set.of("model", "log", "memtable")),
-          Map.entry("mvcc", Set.of("model", "storage", "log", "memtable", "commit")),
+          Map.entry("mvcc", Set.of("model", "clock", "storage", "log", "memtable", "commit")),
           Map.entry("migration", Set.of("model", "storage", "storage.rocksdb", "log", "mvcc")),
           Map.entry("feed", Set.of("model", "mvcc", "log")),
           Map.entry("backpressure", Set.of("model", "log")),
-          Map.entry("txn", Set.of("model", "mvcc", "log", "memtable", "commit", "backpressure")),
+          Map.entry(
+              "txn", Set.of("model", "clock", "mvcc", "log", "memtable", "commit", "backpressure")),
           Map.entry(
               "store",
               Set.of(
@@ -86,8 +87,10 @@ final class ArchitectureTest {
                   "checkpoint")),
           Map.entry("mirror", Set.of("model", "log", "txn", "store", "client")),
           Map.entry("checkpoint", Set.of("model", "storage", "mvcc", "txn")),
-          Map.entry("backup", Set.of("model", "storage", "log", "mvcc", "checkpoint")),
-          Map.entry("jobs", Set.of("model", "mvcc", "txn", "store", "backpressure", "checkpoint")),
+          Map.entry("backup", Set.of("model", "clock", "storage", "log", "mvcc", "checkpoint")),
+          Map.entry(
+              "jobs",
+              Set.of("model", "clock", "mvcc", "txn", "store", "backpressure", "checkpoint")),
           Map.entry(
               "cluster", Set.of("model", "clock", "log", "mvcc", "txn", "store", "checkpoint")),
           Map.entry(

@@ -45,8 +45,8 @@ final class StoreSettingsConfiguration {
 
   /** The only {@link InstantSource} bean, so no deadline sees a jump of the system clock. */
   @Bean
-  StoreClock clock() {
-    return new StoreClock(InstantSource.system(), System::nanoTime);
+  StoreClock clock(StoreProperties store) {
+    return new StoreClock(InstantSource.system(), System::nanoTime, store.dataDir());
   }
 
   @Bean

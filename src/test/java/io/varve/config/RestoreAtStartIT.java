@@ -190,7 +190,9 @@ final class RestoreAtStartIT {
     Files.createDirectories(data.resolve("checkpoints/20260101T000000Z.tmp"));
     try (var context = start()) {
       assertThat(context.getBean(StoreManager.class).storeId().text()).isEqualTo(made.storeId());
-      assertThat(names(data)).containsExactly("SYNCED", "checkpoints", "db", "log");
+      assertThat(names(data))
+          .filteredOn(name -> !name.startsWith("CLOCK"))
+          .containsExactly("SYNCED", "checkpoints", "db", "log");
       assertThat(names(data.resolve("checkpoints"))).containsExactly(made.id());
     }
   }

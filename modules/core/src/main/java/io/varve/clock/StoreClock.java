@@ -1,10 +1,13 @@
 package io.varve.clock;
 
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +49,7 @@ public final class StoreClock implements InstantSource {
   private final InstantSource system;
   private final LongSupplier nanoTime;
   private final long startNanos;
+  private final @Nullable ClockFile file;
   private final ReentrantLock adjusting = new ReentrantLock();
 
   /** Replaced under {@link #adjusting}, read without it. */
@@ -59,13 +63,39 @@ public final class StoreClock implements InstantSource {
    */
   private record Adjustment(long uptimeMicros, long originMicros, long systemOriginMicros) {}
 
-  /** Starts at the time of {@code system}; {@code nanoTime} is the monotonic clock. */
+  /** Starts a clock that knows no earlier run, and so has no {@link ClockGap}. */
   public StoreClock(InstantSource system, LongSupplier nanoTime) {
+    this(system, nanoTime, null);
+  }
+
+  /**
+   * Starts at the time of {@code system}; {@code nanoTime} is the monotonic clock.
+   *
+   * @param dataDirectory the directory of the store, which tells when the store last ran
+   */
+  public StoreClock(InstantSource system, LongSupplier nanoTime, @Nullable Path dataDirectory) {
     this.system = system;
     this.nanoTime = nanoTime;
     this.startNanos = nanoTime.getAsLong();
     long origin = systemOriginMicros();
     this.last = new Adjustment(0, origin, origin);
+    this.file = dataDirectory == null ? null : new ClockFile(dataDirectory, origin / MICROS_PER_MS);
+  }
+
+  /**
+   * Returns the gap in doubt. The doubt lasts while the system clock is set back behind its end.
+   */
+  ClockGap gap(Duration doubt) {
+    return file == null
+        ? ClockGap.NONE
+        : file.gap(doubt, () -> Math.min(millis(), system.millis()));
+  }
+
+  /** Lets the next start know that the store has run until now. Writes a file once a minute. */
+  public void noteRunning() {
+    if (file != null) {
+      file.noteRunning(millis());
+    }
   }
 
   /**

@@ -157,7 +157,7 @@ public final class Varve implements AutoCloseable {
    *     server with the etcd API, a chain or a continuous backup
    */
   public static Varve open(Path directory, Options options) {
-    var clock = new StoreClock(InstantSource.system(), System::nanoTime);
+    var clock = new StoreClock(InstantSource.system(), System::nanoTime, directory);
     return uninterrupted(
         () ->
             new Varve(

@@ -1,6 +1,8 @@
 package io.varve.jobs;
 
+import io.varve.clock.StoreClock;
 import io.varve.model.api.StoreException;
+import io.varve.model.status.StoreState;
 import io.varve.store.StoreManager;
 import io.varve.store.StoreSession;
 import io.varve.txn.ExpiredKeyDeleter;
@@ -53,6 +55,11 @@ public final class ExpiryJob implements Job<Integer> {
   @Override
   public synchronized Integer runOnce() {
     StoreSession now = sessions.current();
+    StoreState state = now.store().state();
+    if ((state == StoreState.OPEN || state == StoreState.FOLLOWING)
+        && now.store().clock() instanceof StoreClock clock) {
+      clock.noteRunning();
+    }
     ExpiredKeyDeleter keys = new ExpiredKeyDeleter(now.store(), now.transactions());
     List<IntSupplier> parts =
         List.of(

@@ -1,6 +1,7 @@
 package io.varve.mvcc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.clock.ClockGap;
 import io.varve.commit.CommitTicket;
 import io.varve.commit.MetadataChange;
 import io.varve.commit.StoreStateMachine;
@@ -77,11 +78,7 @@ public final class RevisionHolds {
   /** The holds by id. Written under {@link #writing}, read without it. */
   private final Map<String, Entry> entries = new ConcurrentHashMap<>();
 
-  private record Entry(Hold hold, SnapshotRegistry.Lease lease) {
-    boolean isOver(Instant now) {
-      return !hold.expiresAt().isAfter(now);
-    }
-  }
+  private record Entry(Hold hold, SnapshotRegistry.Lease lease) {}
 
   RevisionHolds(
       StorageService storage,
@@ -222,7 +219,7 @@ public final class RevisionHolds {
           entries.values().stream()
               .filter(
                   entry ->
-                      entry.isOver(now)
+                      isOver(entry, now)
                           || entry.lease.revision() > recovered
                           || (!entry.hold.isTag() && entry.lease.revision() < exactFrom))
               .toList();
@@ -363,6 +360,11 @@ public final class RevisionHolds {
     }
   }
 
+  private boolean isOver(Entry entry, Instant now) {
+    return !entry.hold.expiresAt().isAfter(now)
+        && ClockGap.of(clock).isDue(entry.hold.expiresAt().toEpochMilli(), now.toEpochMilli());
+  }
+
   /** The current time, rounded down to milliseconds as in a row. */
   private Instant now() {
     return clock.instant().truncatedTo(ChronoUnit.MILLIS);
@@ -373,7 +375,7 @@ public final class RevisionHolds {
     storeState.requireNotClosed();
     Instant now = clock.instant();
     return withoutTags()
-        .filter(entry -> !entry.isOver(now))
+        .filter(entry -> !isOver(entry, now))
         .map(Entry::hold)
         .sorted(OLDEST_FIRST)
         .toList();
@@ -387,7 +389,7 @@ public final class RevisionHolds {
 
   private Entry entry(String id) {
     Entry entry = entries.get(id);
-    if (entry == null || entry.hold.isTag() || entry.isOver(clock.instant())) {
+    if (entry == null || entry.hold.isTag() || isOver(entry, clock.instant())) {
       throw StoreErrors.holdNotFound();
     }
     return entry;
@@ -430,7 +432,7 @@ public final class RevisionHolds {
     writing.lock();
     try {
       Instant now = clock.instant();
-      List<Entry> over = entries.values().stream().filter(entry -> entry.isOver(now)).toList();
+      List<Entry> over = entries.values().stream().filter(entry -> isOver(entry, now)).toList();
       end(over);
       return over.size();
     } finally {

@@ -20,6 +20,8 @@ import io.varve.mvcc.schema.TimeIndex;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;
 import java.time.InstantSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Brings a store to the state that its {@link RecoveryPlan} describes: loads the metadata, replays
@@ -46,6 +48,8 @@ record StoreRecovery(
     RetentionManager retention,
     ExpiryTable expiries,
     IdempotencyTable idempotency) {
+  private static final Logger logger = LoggerFactory.getLogger(StoreRecovery.class);
+
   /**
    * Recovers the store for reading only. Requests a reopening, which may allow writes again, unless
    * the operator must first decide on a loss of data.
@@ -135,6 +139,9 @@ record StoreRecovery(
   /** Notes on disk which revisions were lost, before the store writes again. */
   private void noteLoss() {
     if (plan.lost() != null) {
+      if (!lost.ranges().contains(plan.lost())) {
+        warnOfLoss();
+      }
       // The file SYNCED, which is about to be lowered, may be all that names the highest assigned
       // revision.
       meta().writeCeiling(new StoreMeta.Ceiling(plan.lastAssigned(), true));
@@ -144,6 +151,19 @@ record StoreRecovery(
       meta().write(times);
     }
     syncedFile.raiseTo(watermarks.durable());
+  }
+
+  private void warnOfLoss() {
+    logger.warn(
+        "The store may have lost acknowledged commits after revision {}, because {}. Repeat the"
+            + " writes that are missing. New revisions begin above {}",
+        plan.recovered(),
+        plan.isDamaged()
+            ? "its files are damaged or missing"
+            : "it was not closed, and did not sync each commit. Without a commit log, any crash"
+                + " loses the unflushed commits; with a sync interval, only a crash of the"
+                + " machine loses commits",
+        plan.lastAssigned());
   }
 
   private StoreMeta meta() {

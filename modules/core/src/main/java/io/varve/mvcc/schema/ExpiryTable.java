@@ -1,5 +1,6 @@
 package io.varve.mvcc.schema;
 
+import io.varve.clock.ClockGap;
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.log.Write;
@@ -75,6 +76,9 @@ public final class ExpiryTable {
    */
   private final AtomicReference<byte[]> lowest = new AtomicReference<>(PREFIX);
 
+  /** Like {@link #lowest}, for the rows after a {@link ClockGap}, whose own rows stay meanwhile. */
+  private final AtomicReference<byte[]> lowestAfterGap = new AtomicReference<>(PREFIX);
+
   private final AtomicLong removedBytes = new AtomicLong();
 
   public ExpiryTable(StorageService storage, InstantSource clock) {
@@ -142,48 +146,63 @@ public final class ExpiryTable {
   public void noteFlushed(List<Expiry> flushed) {
     if (!flushed.isEmpty()) {
       byte[] first = row(flushed.getFirst());
-      lowest.updateAndGet(row -> (Arrays.compareUnsigned(row, first) < 0 ? row : first).clone());
+      for (AtomicReference<byte[]> bound : List.of(lowest, lowestAfterGap)) {
+        bound.updateAndGet(row -> (Arrays.compareUnsigned(row, first) < 0 ? row : first).clone());
+      }
       flushed.forEach(recent::remove);
     }
   }
 
   /**
    * Returns up to {@code limit} expiries that are due and {@code wanted}, the earliest first.
-   * Returns fewer if the keys that it has to load fill a step of maintenance.
+   * Returns fewer if the keys that it has to load fill a step of maintenance. Leaves out the
+   * expiries that a {@link ClockGap} postpones.
    */
   public List<Expiry> due(int limit, Predicate<Expiry> wanted) {
     long now = clock.millis();
+    ClockGap gap = ClockGap.forKeys(clock);
     List<Expiry> due = new ArrayList<>();
     for (Expiry expiry : recent) {
       if (expiry.atMs() > now || due.size() == limit) {
         break;
       }
-      if (wanted.test(expiry)) {
+      if (gap.isDue(expiry.atMs(), now) && wanted.test(expiry)) {
         due.add(expiry);
       }
     }
-    addFlushedDue(due, limit, wanted, now);
+    due.addAll(flushedDue(lowest, PREFIX, gap.without(now), limit, wanted));
+    if (!gap.equals(ClockGap.NONE)) {
+      byte[] afterGap = StoreMeta.numbered(PREFIX, gap.untilMs() + 1);
+      due.addAll(flushedDue(lowestAfterGap, afterGap, now, limit, wanted));
+    }
     return due.stream().sorted(FIRST).distinct().limit(limit).toList();
   }
 
-  private void addFlushedDue(List<Expiry> due, int limit, Predicate<Expiry> wanted, long now) {
-    byte[] from = lowest.get();
+  /** Returns the rows from {@code first} up to the time {@code upToMs}, and raises their bound. */
+  private List<Expiry> flushedDue(
+      AtomicReference<byte[]> bound,
+      byte[] first,
+      long upToMs,
+      int limit,
+      Predicate<Expiry> wanted) {
+    List<Expiry> due = new ArrayList<>();
+    byte[] from = bound.get();
     try (StorageIterator rows = storage.iterate(ColumnFamily.META, PREFIX)) {
-      rows.seek(from);
-      lowest.compareAndSet(from, StoreMeta.hasPrefix(rows, PREFIX) ? rows.key() : END);
+      rows.seek(Arrays.compareUnsigned(from, first) < 0 ? first : from);
+      bound.compareAndSet(from, StoreMeta.hasPrefix(rows, PREFIX) ? rows.key() : END);
       long keyBytes = 0;
-      for (int found = 0; found < limit && StoreMeta.hasPrefix(rows, PREFIX); rows.next()) {
+      for (; due.size() < limit && StoreMeta.hasPrefix(rows, PREFIX); rows.next()) {
         Expiry expiry = expiry(rows.key());
-        if (expiry.atMs() > now || keyBytes >= MeteredIterator.MAX_STEP_BYTES) {
+        if (expiry.atMs() > upToMs || keyBytes >= MeteredIterator.MAX_STEP_BYTES) {
           break;
         }
         if (wanted.test(expiry)) {
           due.add(expiry);
           keyBytes += expiry.key().length();
-          found++;
         }
       }
     }
+    return due;
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.varve.txn.coordination;
 
 import io.varve.backpressure.WriteAdmission;
+import io.varve.clock.ClockGap;
 import io.varve.commit.CommitTicket;
 import io.varve.log.codec.FieldWriter;
 import io.varve.model.Key;
@@ -95,7 +96,7 @@ final class DraftRunner {
       if (store.state() != StoreState.READ_ONLY) {
         store.commits().requireWritable(); // refuses a follower
       }
-      leases.load(table, store.clock().millis());
+      leases.load(table, store.clock().millis(), ClockGap.of(store.clock()));
       isInUse = table.get(RowKeys.IN_USE) != null;
       isLoaded = true;
     }

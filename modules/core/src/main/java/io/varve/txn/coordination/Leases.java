@@ -1,5 +1,6 @@
 package io.varve.txn.coordination;
 
+import io.varve.clock.ClockGap;
 import io.varve.model.Invariant;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -56,7 +57,7 @@ final class Leases {
   }
 
   /** Takes over the stored leases. Those from before a restore have expired. */
-  synchronized void load(CoordinationTable table, long nowMs) {
+  synchronized void load(CoordinationTable table, long nowMs, ClockGap gap) {
     for (Key kind : List.of(RowKeys.CLAIMS, RowKeys.LOCKS)) {
       table
           .scan(KeyRange.prefix(kind), Integer.MAX_VALUE)
@@ -67,14 +68,23 @@ final class Leases {
                     row,
                     lease,
                     "",
-                    lease.storeId().equals(storeId) ? leftAtTakeover(lease, nowMs) : Duration.ZERO);
+                    lease.storeId().equals(storeId)
+                        ? leftAtTakeover(lease, nowMs, gap)
+                        : Duration.ZERO);
               });
     }
   }
 
-  private static Duration leftAtTakeover(Lease lease, long nowMs) {
+  /**
+   * Returns the time that a stored lease has left. If the clock may be ahead, the lease lasts until
+   * its next renewal, which a living holder sends after a third of the lease.
+   */
+  private static Duration leftAtTakeover(Lease lease, long nowMs, ClockGap gap) {
     long wholeMs = lease.duration().toMillis();
-    long byClockMs = Math.max(0, lease.storedMs() + wholeMs - nowMs) + SHORT.toMillis();
+    long renewalMs =
+        lease.storedMs() < gap.untilMs() ? lease.storedMs() + wholeMs / 3 - gap.without(nowMs) : 0;
+    long byClockMs =
+        Math.max(0, Math.max(renewalMs, lease.storedMs() + wholeMs - nowMs)) + SHORT.toMillis();
     return Duration.ofMillis(Math.min(wholeMs, byClockMs));
   }
 
