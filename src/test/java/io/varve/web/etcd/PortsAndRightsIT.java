@@ -37,10 +37,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Makes each call in the table of ports and rights of the security guide, with each role. */
+/** Makes each call of {@code ports-and-rights.md}, with each role. */
 @Tag("system")
-final class SecurityDocumentIT {
-  private static final Path DOCUMENT = Path.of("docs/operate/security.md");
+final class PortsAndRightsIT {
+  private static final Path TABLE = Path.of("src/test/resources/ports-and-rights.md");
   private static final Pattern ROW =
       Pattern.compile("\\| (.+?) \\| `(\\S+) (\\S+)` .*?\\|((?: (?:yes|no) \\|)+)");
   private static final List<String> CALLERS =
@@ -116,10 +116,10 @@ final class SecurityDocumentIT {
    * entry.
    */
   @Test
-  void documentedAccess_eachKindOfIdentity_matchesTheServer(@TempDir Path directory)
+  void expectedAccess_eachKindOfIdentity_matchesTheServer(@TempDir Path directory)
       throws Exception {
     List<String> rows =
-        Files.readAllLines(DOCUMENT).stream()
+        Files.readAllLines(TABLE).stream()
             .filter(line -> line.endsWith(" yes |") || line.endsWith(" no |"))
             .toList();
     assertThat(rows).hasSizeGreaterThan(20);
