@@ -2,6 +2,7 @@ package io.varve.backup;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.checkpoint.CheckpointEngine;
+import io.varve.clock.ClockGap;
 import io.varve.log.BackupPin;
 import io.varve.model.StoreId;
 import io.varve.model.api.StoreException;
@@ -213,11 +214,17 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   private Instant keptSince() {
-    return clock.instant().minus(settings.keepAge());
+    return Instant.ofEpochMilli(
+        ClockGap.of(clock).ago(settings.keepAge().toMillis(), clock.millis()));
+  }
+
+  /** Returns the time by which the retention goes, which leaves out a gap that is in doubt. */
+  private Instant retentionTime() {
+    return keptSince().plus(settings.keepAge());
   }
 
   private boolean isRetentionDue(StoreBackup backup) {
-    return backup.retention.isDue(backup.uploader.catalog(), clock.instant());
+    return backup.retention.isDue(backup.uploader.catalog(), retentionTime());
   }
 
   private static boolean isHealingDue(StoreBackup backup) {
@@ -243,7 +250,7 @@ public final class ContinuousBackup implements AutoCloseable {
     if (isRetentionDue(backup)) {
       // A store that has stopped may depend on the earlier moments of its backup.
       backup.retention.run(
-          clock.instant(), () -> store.state() == StoreState.OPEN && isLeader(store));
+          retentionTime(), () -> store.state() == StoreState.OPEN && isLeader(store));
       backup.uploader.refresh();
       refreshErasures(store, backup);
     }

@@ -31,6 +31,7 @@ import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -80,6 +81,11 @@ final class BackupFixture implements AutoCloseable {
 
   /** Opens the store, with a backup that remembers nothing. */
   void start() {
+    start(clock);
+  }
+
+  /** Starts like {@link #start()}, with a separate clock for the backup. */
+  void start(InstantSource backupClock) {
     pin = new BackupPin(maxLogBytes);
     store = open(directory);
     var location =
@@ -91,7 +97,7 @@ final class BackupFixture implements AutoCloseable {
             open -> leadership.confirm(open),
             pin,
             ENGINE,
-            clock);
+            backupClock);
   }
 
   private MvccStore open(Path root) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.checkpoint.CheckpointFixture;
+import io.varve.clock.StoreClock;
 import io.varve.log.Write;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -33,6 +34,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.apache.commons.io.FileUtils;
@@ -489,6 +491,29 @@ final class ContinuousBackupTest {
     Instant oldest = List.copyOf(states.keySet()).get(3);
     target.restore(source.location(), oldest);
     assertThat(target.digest()).isEqualTo(states.get(oldest));
+  }
+
+  @Test
+  void retention_afterAStartWithAClockFarAhead_waitsForADay() {
+    source.start();
+    for (int hour = 0; hour < 4; hour++) {
+      clock.advance(BackupFixture.INTERVAL);
+      var _ = source.put("k", "" + hour);
+      source.upload();
+    }
+    BackupCheckpoint oldest = source.catalog().checkpoints().getFirst();
+    LongSupplier nanoTime = () -> Duration.ofMillis(clock.millis()).toNanos();
+    new StoreClock(clock, nanoTime, source.directory).noteRunning();
+    source.close();
+    clock.advance(Duration.ofDays(365));
+
+    source.start(new StoreClock(clock, nanoTime, source.directory));
+    source.upload();
+    assertThat(source.catalog().checkpoints()).contains(oldest);
+
+    clock.advance(Duration.ofDays(1));
+    source.upload();
+    assertThat(source.catalog().checkpoints()).doesNotContain(oldest);
   }
 
   @Test

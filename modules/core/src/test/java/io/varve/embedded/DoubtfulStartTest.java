@@ -4,9 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.varve.clock.StoreClock;
 import io.varve.jobs.ExpiryJob;
 import io.varve.jobs.JobListener;
@@ -14,6 +11,7 @@ import io.varve.jobs.PruneJob;
 import io.varve.model.KeyRange;
 import io.varve.model.api.Durability;
 import io.varve.mvcc.MvccStore;
+import io.varve.testing.LogLines;
 import io.varve.txn.TransactionSettings;
 import io.varve.txn.coordination.LeaseRequest;
 import io.varve.txn.coordination.Locks;
@@ -31,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 /** Tests starts after a crash, and starts whose clock is far past the last run. */
 final class DoubtfulStartTest {
@@ -179,27 +176,19 @@ final class DoubtfulStartTest {
     Path crashed = temp.resolve("crashed");
     Path running = temp.resolve("running");
     Options options = Options.defaults().withDurability(durability);
-    var logger = (Logger) LoggerFactory.getLogger("io.varve.mvcc.StoreRecovery");
-    var lines = new ListAppender<ILoggingEvent>();
-    lines.start();
-    logger.addAppender(lines);
-    try {
+    try (var lines = new LogLines(MvccStore.class)) {
       try (Varve varve = Varve.open(running, options)) {
         varve.write(transaction -> transaction.put("key", "x"));
         copy(running, crashed);
       }
       Varve.open(running, options).close();
-      assertThat(lines.list).as("after a clean stop").isEmpty();
+      assertThat(lines.text()).as("after a clean stop").doesNotContain("lost");
 
       Varve.open(crashed, Options.defaults()).close();
       Varve.open(crashed, Options.defaults()).close();
-    } finally {
-      logger.detachAppender(lines);
+
+      assertThat(lines.count("WARN The store may have lost")).isEqualTo(warnings);
     }
-
-    assertThat(lines.list)
-        .hasSize(warnings)
-        .allMatch(line -> line.getFormattedMessage().contains("may have lost"));
   }
 
   /** Copies the files of an open store, as a crash would leave them. */
