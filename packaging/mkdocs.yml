@@ -102,8 +102,10 @@ nav:
           - CONTRIBUTING.md
           - docs/internals/development.md
           - docs/internals/testing.md
+          - modules/system-tests/README.md
+          - modules/benchmarks/README.md
           - docs/internals/releasing.md
       - Faults:
-          - docs/internals/fault-tests.md
+          - modules/fault-tests/README.md
           - docs/internals/correctness.md
           - modules/cluster/ratis-faults/README.md

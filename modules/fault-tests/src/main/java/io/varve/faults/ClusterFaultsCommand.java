@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Injects faults into a cluster on this machine, while clients check every response and"
-          + " measure the availability. See docs/internals/fault-tests.md.",
+          + " measure the availability. See modules/fault-tests/README.md.",
       "",
       "As root on Linux it runs in namespaces of its own. Otherwise it has no faults of network and"
           + " disk."

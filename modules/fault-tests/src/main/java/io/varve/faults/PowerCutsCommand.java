@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Cuts the power of a server on a real file system, starts it again, and checks that it has"
-          + " what it promised. See docs/internals/fault-tests.md.",
+          + " what it promised. See modules/fault-tests/README.md.",
       "",
       "Needs root on Linux, and runs in namespaces of its own. The disks exist only in memory."
     },

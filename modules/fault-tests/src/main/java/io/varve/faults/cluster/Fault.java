@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * A fault of a cluster. {@link Nemesis} injects it; {@code docs/internals/fault-tests.md} describes
+ * A fault of a cluster. {@link Nemesis} injects it; {@code modules/fault-tests/README.md} describes
  * it.
  */
 public enum Fault {

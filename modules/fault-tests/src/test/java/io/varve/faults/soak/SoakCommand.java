@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     showDefaultValues = true,
     mixinStandardHelpOptions = true,
-    description = "Runs one part of the soak test. See docs/internals/fault-tests.md.",
+    description = "Runs one part of the soak test. See modules/fault-tests/README.md.",
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {"0:PASS", "1:FAIL", "2:wrong arguments"})
 final class SoakCommand implements Callable<Integer> {
