@@ -11,6 +11,7 @@ import io.varve.checkpoint.CheckpointReader;
 import io.varve.checkpoint.CheckpointSettings;
 import io.varve.checkpoint.ErasureLookup;
 import io.varve.checkpoint.RestoreSource;
+import io.varve.checkpoint.StoreCopy;
 import io.varve.cluster.ClusterNode;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.standalone.BootstrapPreflight;
@@ -139,7 +140,9 @@ final class BackupConfiguration {
 
   @Bean
   @Nullable BackupPin backupPin(BackupProperties backup, StoreProperties store, LogProperties log) {
-    return backup.isEnabled()
+    // Without a pin, there is no backup: a copy has the id of its store, and would disturb its
+    // backup.
+    return backup.isEnabled() && StoreCopy.at(store.dataDir()) == null
         ? backup.toPin(
             DataDirectory.diskBytes(log.directory(store.dataDir())),
             store.disk().maxStoreBytes().toBytes())
@@ -177,7 +180,10 @@ final class BackupConfiguration {
   @Nullable BackupLifecycle backupLifecycle(
       @Nullable ContinuousBackup backup, BackupProperties properties, WriteMonitor monitor) {
     if (backup == null) {
-      logger.info("Backup: none. Set varve.backup.url to back up continuously");
+      logger.info(
+          properties.isEnabled()
+              ? "Backup: none, because the data directory is a read-only copy"
+              : "Backup: none. Set varve.backup.url to back up continuously");
       return null;
     }
     return new BackupLifecycle(backup, properties.logInterval(), monitor);

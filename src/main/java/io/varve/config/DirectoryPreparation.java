@@ -2,6 +2,7 @@ package io.varve.config;
 
 import io.varve.checkpoint.CheckpointService;
 import io.varve.checkpoint.RestoreSource;
+import io.varve.checkpoint.StoreCopy;
 import io.varve.cluster.replica.SnapshotRecovery;
 import io.varve.cluster.standalone.ForceStandalone;
 import io.varve.cluster.standalone.RaftDirectoryRemoval;
@@ -14,11 +15,12 @@ import io.varve.store.StoreOpener;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.diagnostics.FailureAnalyzedException;
 
 /**
  * Prepares the store before it opens: checks its format, finishes work that a crash interrupted,
  * restores a checkpoint or a backup, and removes a store that is started standalone from its former
- * cluster.
+ * cluster. A {@link StoreCopy} is left as it is.
  *
  * @param checkpointToRestore the checkpoint that replaces the store, or null
  * @param backupToRestore the backup that replaces the store, or null
@@ -52,6 +54,11 @@ public record DirectoryPreparation(
    */
   public void run(StoreOpener opener) {
     Path dataDirectory = check.dataDirectory();
+    StoreCopy copy = StoreCopy.at(dataDirectory);
+    if (copy != null) {
+      requireOnlyReads(copy);
+      return;
+    }
     if (Files.notExists(dataDirectory)) {
       runCheck(); // so that a refused start creates no directory
     }
@@ -90,6 +97,20 @@ public record DirectoryPreparation(
     } else if (restores && replication != null) {
       // Only a standalone start records when the lost revisions ended.
       opener.with(null).open(MvccListener.NONE, null).close();
+    }
+  }
+
+  private void requireOnlyReads(StoreCopy copy) {
+    boolean isMember = replication != null || check.newStoreMarker() != null;
+    if (isMember || checkpointToRestore != null || backupToRestore != null) {
+      throw new FailureAnalyzedException(
+          "Cannot %s in %s. %s"
+              .formatted(
+                  isMember ? "run a node of a cluster" : "restore",
+                  check.dataDirectory(),
+                  copy.reason()),
+          "Set varve.data-dir to another directory. To read the copy instead, start without"
+              + " varve.restore and without the settings of a cluster. Nothing was changed.");
     }
   }
 

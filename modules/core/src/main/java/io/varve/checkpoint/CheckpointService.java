@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * Creates, lists, verifies, restores and deletes checkpoints.
  *
  * <p>Thread-safe. Only one long call runs at a time; a concurrent long call throws {@code
- * JOB_RUNNING}. An invalid or unknown id throws {@code CHECKPOINT_NOT_FOUND}.
+ * JOB_RUNNING}. An invalid or unknown id throws {@code CHECKPOINT_NOT_FOUND}. If the data directory
+ * is a {@link StoreCopy}, each long call throws {@code STORE_UNAVAILABLE}.
  */
 public final class CheckpointService {
   /*
@@ -150,6 +151,7 @@ public final class CheckpointService {
    * closes it. This method neither waits for other calls nor delays them.
    */
   public TemporaryCheckpoint createTemporary() {
+    requireNoCopy();
     Path building =
         settings.directory().resolve("temporary-" + temporaries.incrementAndGet() + UNFINISHED);
     try {
@@ -573,7 +575,15 @@ public final class CheckpointService {
                 == 1);
   }
 
+  private void requireNoCopy() {
+    StoreCopy copy = StoreCopy.at(settings.dataDirectory());
+    if (copy != null) {
+      throw copy.refusal();
+    }
+  }
+
   private <T> T exclusively(Supplier<T> work) {
+    requireNoCopy();
     if (!running.tryLock()) {
       throw StoreErrors.jobRunning("checkpoint");
     }

@@ -5,6 +5,7 @@ import io.varve.checkpoint.Checkpoint;
 import io.varve.checkpoint.CheckpointOrigin;
 import io.varve.checkpoint.CheckpointService;
 import io.varve.checkpoint.CheckpointSettings;
+import io.varve.checkpoint.StoreCopy;
 import io.varve.clock.StoreClock;
 import io.varve.jobs.FlushSignal;
 import io.varve.jobs.JobListener;
@@ -17,7 +18,7 @@ import io.varve.model.api.StoreException;
 import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.store.DataDirectory;
 import io.varve.store.RocksDbCheckpointEngine;
-import io.varve.store.ServerOnlyFile;
+import io.varve.store.ServerOnly;
 import io.varve.store.StoreManager;
 import io.varve.store.StoreOpener;
 import io.varve.txn.Executed;
@@ -89,6 +90,7 @@ public final class Varve implements AutoCloseable {
   private final InstantSource clock;
   private final Maintenance maintenance;
   private final CheckpointService checkpoints;
+  private final Path checkpointDirectory;
   private final StoreManager stores;
 
   /** Operations on checkpoints hold the read lock, and {@link #close} holds the write lock. */
@@ -105,21 +107,24 @@ public final class Varve implements AutoCloseable {
    */
   Varve(StoreOpener opener, TransactionSettings transactions, Options options, JobListener jobs) {
     Path directory = opener.settings().directory();
-    DataDirectory.prepare(directory);
+    checkpointDirectory = directory.resolve("checkpoints");
     clock = opener.clock();
     var random = new SecureRandom();
     checkpoints =
         new CheckpointService(
             () -> stores().store(),
-            new CheckpointSettings(directory, directory.resolve("checkpoints"), version()),
+            new CheckpointSettings(directory, checkpointDirectory, version()),
             new RocksDbCheckpointEngine(opener.engine()),
             clock,
             () -> StoreId.of(random.nextLong()));
-    try (RocksDbLock _ = RocksDbLock.take(opener.engine().directory())) {
-      DataDirectory.requireKnownFormat(directory);
-      requireStandalone(directory);
-      ServerOnlyFile.requireAbsent(directory);
-      checkpoints.clearUnfinished();
+    if (StoreCopy.at(directory) == null) {
+      DataDirectory.prepare(directory);
+      try (RocksDbLock _ = RocksDbLock.take(opener.engine().directory())) {
+        DataDirectory.requireKnownFormat(directory);
+        requireStandalone(directory);
+        ServerOnly.requireNoFeatures(directory);
+        checkpoints.clearUnfinished();
+      }
     }
     maintenance = new Maintenance(jobs);
     var admission = new WriteAdmission();
@@ -144,7 +149,8 @@ public final class Varve implements AutoCloseable {
    * creates it. After a crash, this method recovers the store by replaying the commit log.
    *
    * <p>If commits that were already on disk are damaged or missing, the store opens read-only. Each
-   * write then throws {@code STORE_UNAVAILABLE}, with a message that gives the remedy.
+   * write then throws {@code STORE_UNAVAILABLE}, with a message that gives the remedy. The
+   * directory of a checkpoint opens read-only too, and none of its files changes.
    *
    * @param directory the data directory of the store
    * @param options the options, for example {@link Options#defaults()}
@@ -430,12 +436,14 @@ public final class Varve implements AutoCloseable {
    *
    * @param id the id that {@link #createCheckpoint} has returned
    * @throws StoreException with {@code CHECKPOINT_NOT_FOUND} if no checkpoint has this id; with
-   *     {@code CHECKPOINT_DAMAGED} if the checkpoint fails its verification; or with {@code
-   *     JOB_RUNNING} if another thread is creating, deleting or restoring a checkpoint. In these
-   *     three cases the store is unchanged.
+   *     {@code CHECKPOINT_DAMAGED} if the checkpoint fails its verification; with {@code
+   *     JOB_RUNNING} if another thread is creating, deleting or restoring a checkpoint; or with
+   *     {@code STORE_UNAVAILABLE} if the checkpoint is of a server with the etcd API or a chain. In
+   *     these cases the store is unchanged.
    */
   public void restoreCheckpoint(String id) {
-    var _ = change(() -> inDirectory(() -> checkpoints.restore(id, () -> {}, stores::whileClosed)));
+    Runnable check = () -> ServerOnly.requireRestorable(checkpointDirectory.resolve(id));
+    var _ = change(() -> inDirectory(() -> checkpoints.restore(id, check, stores::whileClosed)));
   }
 
   private <T> T change(Supplier<T> work) {

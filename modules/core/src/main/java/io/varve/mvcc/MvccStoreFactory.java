@@ -2,6 +2,7 @@ package io.varve.mvcc;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
 import io.varve.model.api.StoreException;
 import io.varve.mvcc.recovery.LogOpener;
@@ -9,7 +10,9 @@ import io.varve.mvcc.recovery.LostWriteDetector;
 import io.varve.mvcc.recovery.OpenedLog;
 import io.varve.mvcc.recovery.ReopenState;
 import io.varve.mvcc.recovery.SyncedRevisionFile;
+import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
+import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageService;
 import java.time.InstantSource;
 import java.util.function.Consumer;
@@ -87,6 +90,58 @@ public final class MvccStoreFactory {
     } catch (RuntimeException | Error e) {
       storage.close();
       throw e;
+    }
+  }
+
+  /**
+   * Opens a copy of a store, which stays read-only, and changes no file. On failure the storage is
+   * closed.
+   *
+   * @param hasLog false for a checkpoint, which is complete without the log of its store
+   * @param reason tells a writer why the store is read-only
+   */
+  public static MvccStore openCopy(
+      StorageService storage,
+      MvccSettings settings,
+      InstantSource clock,
+      MvccListener listener,
+      boolean hasLog,
+      StoreException reason) {
+    OpenedLog log = null;
+    try {
+      StoreFormat.require(storage.get(ColumnFamily.META, StoreFormat.key()));
+      StoreId id = new StoreMeta(storage).storeId();
+      if (id == null) {
+        throw StoreErrors.corrupted("the copy has no store id.", null);
+      }
+      var loss = new LostWriteDetector(storage, settings.logs(), settings.directory());
+      var events = new LogEventForwarder(listener);
+      log =
+          new LogOpener(
+                  storage,
+                  id,
+                  settings.logs(),
+                  settings.durability(),
+                  false,
+                  clock,
+                  events,
+                  _ -> {})
+              .openForCopy(hasLog, loss.ofMetadata());
+      var synced = new SyncedRevisionFile(settings.directory(), id);
+      var parts = new StoreParts(storage, id, log, events, synced, settings, clock, listener);
+      events.bind(parts.commits);
+      parts.state.becomeReadOnly(
+          reason.detail()
+              + (log.plan().isDamaged()
+                  ? " The copy lacks commits, because its log is missing or a file is damaged."
+                  : ""));
+      parts.recover(0, null, reason, listener);
+      return new MvccStore(parts, () -> null);
+    } catch (RuntimeException | Error e) {
+      try (storage;
+          OpenedLog _ = log) {
+        throw e;
+      }
     }
   }
 

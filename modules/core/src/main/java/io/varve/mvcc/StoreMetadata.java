@@ -6,6 +6,7 @@ import io.varve.model.MirroredRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreId;
 import io.varve.mvcc.schema.MirroredRangeTable;
+import io.varve.mvcc.schema.ServerFeatures;
 import io.varve.mvcc.schema.StoreMeta;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,11 @@ public final class StoreMetadata {
               new LogRecord.PageTokenSecret(revision, previous, timeMs, ifNone));
     }
     return secret == null ? ifNone : secret;
+  }
+
+  /** Records the features of the server that has opened this store; durable when this returns. */
+  public void recordServerFeatures(List<String> features) {
+    new ServerFeatures(meta.storage()).record(features);
   }
 
   /** The mirrored ranges as of the last ordered or applied record, visible or not. */

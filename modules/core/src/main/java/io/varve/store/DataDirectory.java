@@ -64,6 +64,10 @@ public final class DataDirectory {
         throw StoreErrors.notWritable(directory.toString(), null);
       }
       Set<String> names = names(directory);
+      if (!names.contains("db") && isBackup(directory)) {
+        throw StoreErrors.notAVarveStore(
+            directory.toString(), "it is a continuous backup, which varve.restore can restore.");
+      }
       names.remove(LOST_AND_FOUND);
       names.remove(CheckpointSettings.BACKUP_DIRECTORIES);
       if (!names.isEmpty()
@@ -76,6 +80,14 @@ public final class DataDirectory {
     } catch (IOException e) {
       throw StoreErrors.notWritable(directory.toString(), e);
     }
+  }
+
+  /** The backup of a store has directories with the same names as a data directory. */
+  private static boolean isBackup(Path directory) throws IOException {
+    Path logs = directory.resolve("log");
+    return Stream.of("files", "checkpoints").map(directory::resolve).allMatch(Files::isDirectory)
+        || (Files.isDirectory(logs)
+            && names(logs).stream().anyMatch(name -> name.matches("\\d{16}(-\\d{16}){2}")));
   }
 
   /**

@@ -4,7 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 
-import io.varve.model.StoreErrors;
+import io.varve.checkpoint.StoreCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -31,6 +31,9 @@ public final class ServerOnlyFile {
    * this method removes the file. A failure is only logged, so that a full disk can be served.
    */
   public static void write(Path directory, List<String> features) {
+    if (StoreCopy.at(directory) != null) {
+      return;
+    }
     Path file = directory.resolve(NAME);
     String content = String.join(", ", features);
     try {
@@ -41,23 +44,6 @@ public final class ServerOnlyFile {
       }
     } catch (IOException e) {
       log.warn("Cannot update {}; do not open this store with the library.", file, e);
-    }
-  }
-
-  /** Throws {@code STORE_UNAVAILABLE} if the file exists, or {@code STORAGE_IO}. */
-  public static void requireAbsent(Path directory) {
-    Path file = directory.resolve(NAME);
-    try {
-      Optional<String> features = read(file);
-      if (features.isPresent()) {
-        throw StoreErrors.unavailable(
-            "The directory belongs to a server with features that the library would damage ("
-                + features.get()
-                + "). Use the server. To give these features up, start the server once without"
-                + " them.");
-      }
-    } catch (IOException e) {
-      throw StoreErrors.io("read " + file, e.toString(), e);
     }
   }
 

@@ -3,7 +3,9 @@ package io.varve.store;
 import io.varve.backpressure.WriteAdmission;
 import io.varve.checkpoint.DataDirectoryRestore;
 import io.varve.checkpoint.InPlaceRestore;
+import io.varve.checkpoint.StoreCopy;
 import io.varve.log.LogReplication;
+import io.varve.log.file.DiskLogDirectory;
 import io.varve.migration.Migrations;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
@@ -23,6 +25,7 @@ import io.varve.storage.rocksdb.RocksDbStorageService;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +46,25 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
       MvccListener listener,
       StoreManager.ReopenSettings reopen,
       Path logDirectory) {
+    return start(sessions, listener, reopen, logDirectory, _ -> {});
+  }
+
+  /**
+   * Opens the store and keeps it open, and passes each opened store to {@code onOpened}, also after
+   * a restore. {@code onOpened} must not throw.
+   */
+  public StoreManager start(
+      SessionFactory sessions,
+      MvccListener listener,
+      StoreManager.ReopenSettings reopen,
+      Path logDirectory,
+      Consumer<MvccStore> onOpened) {
     return new StoreManager(
-        this::openOrPlaceholder,
+        (events, before) -> {
+          MvccStore store = openOrPlaceholder(events, before);
+          onOpened.accept(store);
+          return store;
+        },
         sessions::create,
         listener,
         reopen,
@@ -66,10 +86,14 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
   }
 
   /**
-   * Opens the store. Throws what {@link RocksDbStorageService#open} and {@link
-   * MvccStoreFactory#open} throw.
+   * Opens the store, or else the {@link StoreCopy} in its directory. Throws what {@link
+   * RocksDbStorageService#open} and {@link MvccStoreFactory#open} throw.
    */
   public MvccStore open(MvccListener listener, @Nullable ReopenState before) {
+    StoreCopy copy = StoreCopy.at(settings.directory());
+    if (copy != null) {
+      return openCopy(copy, listener);
+    }
     try (RocksDbLock _ = RocksDbLock.take(engine.directory())) {
       DataDirectoryRestore.finish(settings.directory()); // a restore may have been cut short
     }
@@ -134,6 +158,22 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
     try (StorageService storage = RocksDbStorageService.open(engine)) {
       return InPlaceRestore.run(storage, newest, clock.instant());
     }
+  }
+
+  /** Takes no lock, so that any number of processes can read the copy. */
+  private MvccStore openCopy(StoreCopy copy, MvccListener listener) {
+    var storage = RocksDbStorageService.openReadOnly(engine, engine.directory());
+    boolean hasLog = copy == StoreCopy.REPLACED;
+    Path directory = settings.directory();
+    CommitLogOptions logs = settings.logs();
+    if (hasLog) {
+      Migrations.requireReadable(storage, copy.refusal());
+      if (logs.directory().equals(new DiskLogDirectory(directory.resolve("log")))) {
+        logs = CommitLogOptions.in(StoreCopy.logOfReplaced(directory));
+      }
+    }
+    return MvccStoreFactory.openCopy(
+        storage, settings.with(logs), clock, listener, hasLog, copy.refusal());
   }
 
   private boolean hasLostWrites() {

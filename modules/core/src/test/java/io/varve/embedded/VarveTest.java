@@ -9,7 +9,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
-import io.varve.store.ServerOnlyFile;
 import io.varve.testing.AwaitilityDefaults;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -315,15 +314,5 @@ final class VarveTest {
       assertThat(varve.revision()).isEqualTo(first);
       assertThat(put(varve, "balance", "0")).isGreaterThan(first);
     }
-  }
-
-  @Test
-  void open_refusesAStoreThatNeedsItsServer() {
-    open().close();
-    ServerOnlyFile.write(directory, List.of("etcd API", "continuous backup"));
-
-    assertThatThrownBy(this::open).hasMessageContaining("(etcd API, continuous backup)");
-    ServerOnlyFile.write(directory, List.of());
-    open().close();
   }
 }

@@ -120,6 +120,28 @@ public final class LogOpener {
     }
   }
 
+  /**
+   * Opens the log of a copy of a store. Changes no file, and does not claim the log.
+   *
+   * @param hasLog false for a checkpoint, which is complete without the log of its store
+   * @param lostMetadata describes rows that the engine has lost, or null
+   */
+  public OpenedLog openForCopy(boolean hasLog, @Nullable String lostMetadata) {
+    missing = lostMetadata;
+    LogThreads threads = new LogThreads();
+    try {
+      return hasLog
+          ? openToRead(meta.log(), threads, 0, null)
+          : withoutLog(threads, missing, 0, null);
+    } catch (IOException e) {
+      closeAfterFailure(threads);
+      throw StoreErrors.io("open the log", String.valueOf(e.getMessage()), e);
+    } catch (RuntimeException | Error e) {
+      closeAfterFailure(threads);
+      throw e;
+    }
+  }
+
   private void closeAfterFailure(LogThreads threads) {
     try (LogDirectory.Claim _ = claim;
         threads) {

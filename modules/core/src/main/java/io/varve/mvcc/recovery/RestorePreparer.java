@@ -5,6 +5,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
 import io.varve.model.history.Hold;
 import io.varve.model.status.LostRevisions;
+import io.varve.mvcc.schema.ServerFeatures;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.VersionedKeyCodec;
@@ -73,6 +74,7 @@ public final class RestorePreparer {
     Hold hold = new Hold(newId.text(), revision, HOLD_LABEL, now, now.plus(HOLD_TTL));
     meta.resetForRestore(
         newId, new LostRevisions(revision, upTo), createdAt.toEpochMilli(), hold, replacedLog);
+    new ServerFeatures(copy).resetForRestore();
     return upTo;
   }
 
