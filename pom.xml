@@ -467,7 +467,7 @@
       </build>
     </profile>
 
-    <!-- Fails if the API of the client or the library is incompatible with the release in -Dvarve.api.baseline=VERSION. -->
+    <!-- Fails if the API of the client or the library is incompatible with the jars in -Dvarve.api.baseline=DIRECTORY. See .ci/api-baseline. -->
     <profile>
       <id>api</id>
       <activation><property><name>varve.api.baseline</name></property></activation>
@@ -484,11 +484,7 @@
                 <configuration>
                   <skip>${varve.has-no-module}</skip>
                   <oldVersion>
-                    <dependency>
-                      <groupId>io.varve</groupId>
-                      <artifactId>${project.artifactId}</artifactId>
-                      <version>${varve.api.baseline}</version>
-                    </dependency>
+                    <file><path>${varve.api.baseline}/${project.artifactId}.jar</path></file>
                   </oldVersion>
                   <parameter>
                     <!-- The packages that the module descriptors export. -->
