@@ -23,6 +23,7 @@ import * as overview from './views/overview.js';
 import * as queues from './views/queues.js';
 import {noAccessPage, signInPage} from './views/sign-in.js';
 import * as transaction from './views/transaction.js';
+import * as usage from './views/usage.js';
 
 /**
  * A view has a `template`. It may have `open`, which gets the parameters of each address within it, `close`,
@@ -35,6 +36,7 @@ const VIEWS = [
   {name: 'live', title: 'Live', group: 'Data', ...live},
   {name: 'instances', title: 'Instances', group: 'Data', ...instances},
   {name: 'queues', title: 'Locks and queues', group: 'Data', ...queues},
+  {name: 'usage', title: 'Usage', group: 'Data', ...usage},
   {name: 'transaction', title: 'Transaction', group: 'Data', ...transaction},
   {name: 'chain', title: 'Chain', group: 'Data', ...chain},
   {name: 'operate', title: 'Operate', group: 'Administration', ...operate},

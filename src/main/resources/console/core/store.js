@@ -129,6 +129,9 @@ export function readTimeline(range, options) {
   return call('GET', '/v1/timeline', {query: {...rangeQuery(range), ...options}});
 }
 
+/** Returns the `total` and the largest `items` of a folder. */
+export const readUsage = prefix => call('GET', '/v1/usage', {query: {prefix: toBase64Url(prefix), encoding: 'base64url'}});
+
 /** Returns the time of a revision, also if the commit log no longer has it. The caller must be a reader of `prefix`. */
 export async function readTime(revision, prefix) {
   const timeline = await readTimeline(keyRange(prefix || '\0'), {from: revision, to: revision, buckets: 1});

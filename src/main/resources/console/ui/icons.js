@@ -43,6 +43,7 @@ const PATHS = {
   theme: 'M20 14.5A8.5 8.5 0 1 1 9.5 4a7 7 0 0 0 10.5 10.5z',
   transaction: 'M13 3L5 13.5h6L10.5 21L19 10h-6.5z',
   upload: 'M12 15V4 M7 9l5-5l5 5 M4 17v3h16v-3',
+  usage: `${RING} M12 3v9l7 5.5 M12 12H3`,
   user: `${circle(12, 8, 4)} M4.5 20.5c1-7 14-7 15 0`,
   warning: 'M12 4l9.5 16h-19z M12 10v4.5 M12 17.2v.01',
 };

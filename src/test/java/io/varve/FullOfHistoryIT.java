@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Fills a small store with commit log and history by overwriting ten keys under default settings.
- * The store must recover long before the retention of that data ends.
+ * Fills a small store with commit log and history by overwriting ten keys. The store must recover
+ * long before the retention of that data ends.
  */
 @Timeout(300)
 final class FullOfHistoryIT {
@@ -47,16 +47,20 @@ final class FullOfHistoryIT {
     QUOTA
   }
 
+  /** Starts a server that gives up no history by itself, because its keep-age is set. */
   private void start(Limit limit) throws Exception {
+    start(limit, "--varve.prune.keep-age=7d");
+  }
+
+  private void start(Limit limit, String setting) throws Exception {
     Path directory = temp.resolve("small");
     if (limit == Limit.DISK) {
       disk = SmallDisk.mount(directory, 400);
-      running = ServerProcess.start(directory, "server", List.of());
     } else {
       Files.createDirectory(directory);
-      running =
-          ServerProcess.start(directory, "server", List.of(), "--varve.disk.max-store-bytes=64MB");
     }
+    String quota = "--varve.disk.max-store-bytes=" + (limit == Limit.DISK ? "0B" : "64MB");
+    running = ServerProcess.start(directory, "server", List.of(), quota, setting);
     connected = server().api();
   }
 
@@ -139,6 +143,36 @@ final class FullOfHistoryIT {
   @Tag("lab")
   void diskAlarmThatStays_endsOnceKeysAreDeletedAndPruned() throws Exception {
     alarmThatStaysEndsAfterPrune(Limit.DISK);
+  }
+
+  @Test
+  @Tag("system")
+  void overwrites_ofTwiceTheQuota_stopNoNeighbor() throws Exception {
+    overwritesStopNoNeighbor(Limit.QUOTA, 1_300);
+  }
+
+  @Test
+  @Tag("lab")
+  void overwrites_ofTwiceTheDisk_stopNoNeighbor() throws Exception {
+    overwritesStopNoNeighbor(Limit.DISK, 8_000);
+  }
+
+  /** Under the default retention, history goes before it is five minutes old. */
+  private void overwritesStopNoNeighbor(Limit limit, int writes) throws Exception {
+    start(limit, "--spring.application.name=default-retention");
+    for (; written < writes; written++) {
+      if (put().status() == 507) {
+        await().atMost(PATIENCE).until(() -> neighborWrites() && put().status() != 507);
+      }
+    }
+    assertThat(server().log()).doesNotContain("No space left", "has become read-only");
+  }
+
+  private boolean neighborWrites() {
+    assertThat(api().put("/v1/kv/neighbor/key", "1").status()).isIn(200, 201);
+    assertThat(api().post("/v1/queues/add", "{\"queue\":\"neighbor/q\",\"value\":\"1\"}").status())
+        .isEqualTo(200);
+    return true;
   }
 
   /** Scattered keys make the files of all levels overlap, so each compaction takes many files. */

@@ -19,6 +19,7 @@ import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.gc.PruneResult;
 import io.varve.schedules.JobIntervals;
 import io.varve.schedules.JobSchedules;
+import io.varve.security.AccessList;
 import io.varve.store.StoreManager;
 import io.varve.web.data.write.StoredResponse;
 import java.util.List;
@@ -88,7 +89,9 @@ final class JobsConfiguration {
       WriteAdmission admission,
       StoreProperties store,
       LogProperties log,
-      SpaceReclaimer spaceReclaimer) {
+      SpaceReclaimer spaceReclaimer,
+      AccessList access) {
+    admission.shares().useGrants(access::writableRanges);
     return new WriteMonitor(
         storeManager,
         admission,

@@ -3,6 +3,7 @@ package io.varve.security;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.security.access.AccessEntry;
+import io.varve.security.access.Action;
 import io.varve.security.access.JwtGrant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -64,6 +65,14 @@ public final class AccessList {
   /** The keys whose values clients should hide. */
   public KeyRanges secrets() {
     return secrets;
+  }
+
+  /** Returns each range that a token or a grant may write. */
+  public Set<KeyRange> writableRanges() {
+    return Stream.concat(
+            tokens().stream().map(HashedToken::owner), grants.stream().map(JwtGrant::rights))
+        .flatMap(principal -> principal.of(Action.WRITE).ranges().stream())
+        .collect(Collectors.toSet());
   }
 
   /**

@@ -112,7 +112,12 @@ final class FuzzWords {
 
   static final List<String> HISTORY_CALLS =
       List.of(
-          "/v1/diff?", "/v1/diff?from=0&limit=2", "/v1/diff?from=2", "/v1/timeline?", "/v1/log?");
+          "/v1/diff?",
+          "/v1/diff?from=0&limit=2",
+          "/v1/diff?from=2",
+          "/v1/timeline?",
+          "/v1/log?",
+          "/v1/usage?");
 
   static final List<String> HISTORY_PARAMETERS =
       List.of(

@@ -311,10 +311,11 @@ public record StoreProperties(
   /**
    * Limits on the disk space of the store.
    *
-   * @param reserve free disk space below which writes are refused with status 507. The reserve in
-   *     effect is at most an eighth of the disk
-   * @param maxStoreBytes size of the store (its quota) at which writes are refused with status 507.
-   *     With 0, there is no limit
+   * @param reserve free disk space below which writes to the folders that fill the store are
+   *     refused with status 507. The reserve in effect is at most an eighth of the disk
+   * @param maxStoreBytes size of the store (its quota) at which writes to the folders that fill it
+   *     are refused with status 507. Other folders and locks may use a quarter more. With 0, there
+   *     is no limit
    */
   public record Disk(
       @DefaultValue("1GB") DataSize reserve, @DefaultValue("0B") DataSize maxStoreBytes) {

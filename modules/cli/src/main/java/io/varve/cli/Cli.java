@@ -63,6 +63,7 @@ public final class Cli {
       List.of(
           KeyCommands.class,
           RangeCommands.class,
+          DiskUsageCommand.class,
           AuthorCommands.class,
           RevertCommands.class,
           TagCommands.class,

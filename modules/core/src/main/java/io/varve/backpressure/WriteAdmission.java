@@ -1,6 +1,8 @@
 package io.varve.backpressure;
 
+import io.varve.log.Write;
 import io.varve.log.WriteSet;
+import io.varve.model.Key;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
@@ -12,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Decides which writes are admitted. Every commit consults this class first, and the write monitor
@@ -34,6 +37,7 @@ public final class WriteAdmission {
   private static final long COMMIT_OVERHEAD_BYTES = 512;
 
   private final WriteThrottle throttle = new WriteThrottle(WriteAdmission::sleepNanos);
+  private final FolderShares shares = new FolderShares();
 
   private volatile Period period = new Period(Policy.OPEN, Long.MAX_VALUE);
 
@@ -49,10 +53,16 @@ public final class WriteAdmission {
    * @param addedBytes 0 if they only free space
    * @param mayUseReserve whether the commit finishes a job, or changes only leases and the states
    *     of jobs
+   * @param queues the names of the queues to which the commit adds jobs
    */
-  public record Coordination(long addedBytes, boolean mayUseReserve) {
+  public record Coordination(long addedBytes, boolean mayUseReserve, List<Key> queues) {
     /** The demand of a commit that changes only user keys. */
     public static final Coordination NONE = new Coordination(0, false);
+
+    /** The demand of a commit that adds no job. */
+    public Coordination(long addedBytes, boolean mayUseReserve) {
+      this(addedBytes, mayUseReserve, List.of());
+    }
   }
 
   /** The kinds of writes that are admitted. */
@@ -60,8 +70,9 @@ public final class WriteAdmission {
     /** All writes are admitted. */
     ALL,
     /**
-     * Commits that only delete are admitted, because they free space. Commits of locks and queues
-     * are admitted too, as far as a reserve of bytes allows.
+     * Commits that only delete are admitted, because they free space. Other commits are admitted as
+     * far as a reserve of bytes allows, of which each folder gets a {@linkplain FolderShares
+     * share}.
      */
     DELETES,
     /** No write is admitted. */
@@ -133,6 +144,10 @@ public final class WriteAdmission {
       return false;
     }
 
+    long leftBytes() {
+      return capacityBytes - bytes.get();
+    }
+
     /** Waits for the end of the period; returns false on timeout. */
     boolean awaitEnd() {
       try {
@@ -149,8 +164,8 @@ public final class WriteAdmission {
    *
    * @param capacityBytes how many bytes may be admitted before the next policy; further writes wait
    *     for the next policy, so that a fast writer cannot fill the disk between two checks. While
-   *     only deletes are admitted, the capacity is the reserve for locks and queues, whose writes
-   *     are refused once the reserve is used up
+   *     only deletes are admitted, the capacity is the reserve for all other writes, which are
+   *     refused once the reserve is used up
    */
   public void setPolicy(Policy next, long capacityBytes) {
     Period before = period;
@@ -163,6 +178,11 @@ public final class WriteAdmission {
    */
   public void setMaxBytesPerSecond(long rate) {
     throttle.setBytesPerSecond(rate);
+  }
+
+  /** Returns the shares of the reserve, which the write monitor keeps up to date. */
+  public FolderShares shares() {
+    return shares;
   }
 
   public Policy policy() {
@@ -216,7 +236,7 @@ public final class WriteAdmission {
   }
 
   /** Returns false if the write must wait for the end of the period. */
-  private static boolean isAdmitted(WriteSet writes, Coordination coordination, Period now) {
+  private boolean isAdmitted(WriteSet writes, Coordination coordination, Period now) {
     Policy policy = now.policy;
     return switch (policy.admitted()) {
       case ALL -> {
@@ -227,15 +247,23 @@ public final class WriteAdmission {
         boolean onlyDeletes =
             coordination.addedBytes == 0
                 && writes.writes().stream().allMatch(write -> write.value() == null);
-        if (!onlyDeletes
-            && !(coordination.mayUseReserve
-                && now.tryTakeFromReserve(
-                    writes.bytes() + coordination.addedBytes + COMMIT_OVERHEAD_BYTES))) {
+        boolean fits = onlyDeletes || tryTakeFromReserve(writes, coordination, now);
+        if (!fits && period == now) { // the shares may belong to the next policy already
           throw policy.refusal().get();
         }
-        yield true;
+        yield fits;
       }
       case NONE -> throw policy.refusal().get();
     };
+  }
+
+  private boolean tryTakeFromReserve(WriteSet writes, Coordination coordination, Period now) {
+    long bytes = writes.bytes() + coordination.addedBytes + COMMIT_OVERHEAD_BYTES;
+    Stream<Key> growing =
+        Stream.concat(
+            writes.writes().stream().filter(write -> write.value() != null).map(Write::key),
+            coordination.queues.stream());
+    return shares.tryTake(growing, bytes, now.leftBytes(), coordination.mayUseReserve)
+        && now.tryTakeFromReserve(bytes);
   }
 }

@@ -25,7 +25,7 @@ public record WriteRules(
     long compactionStopBytes) {
   /*
    * Disk space. What matters is not what is free now, but what will be free once all admitted
-   * writes are on disk: unflushed data is still to come. Below the reserve only deletes are
+   * writes are on disk: unflushed data is still to come. Below the reserve only deletes and the shares of folders are
    * admitted, and below half of the reserve no write is admitted. That half is kept for flushes and
    * a compaction under way, which free space. An alarm ends by itself a quarter above where it
    * began, so that the alarm does not turn on and off repeatedly.
@@ -76,6 +76,9 @@ public record WriteRules(
    * The number of copies of a write that the disk holds temporarily; see {@link #capacityBytes}.
    */
   private static final int COPIES = 3;
+
+  /** Writes may pass the reserve, or the size limit, by its size divided by this number. */
+  private static final int OVERSHOOT = 8;
 
   /** The backlog of prune from which writes are limited to {@link #MAX_BYTES_PER_SECOND}. */
   private static final long PRUNE_SLOW_BYTES = 512L << 20;
@@ -162,12 +165,17 @@ public record WriteRules(
   /**
    * Returns how many bytes of writes the disk has space for before the next check, whatever the
    * verdict is. Each write is stored three times: in the commit log, in an SST file, and once more
-   * by a compaction. The half of the reserve that belongs to maintenance stays free.
+   * by a compaction. A fast writer thus raises an alarm before it takes much of the {@linkplain
+   * #lastReserveBytes space that stays for the others}.
    */
   public long capacityBytes(Reading reading) {
     long compaction = reading.level0CompactionBytes() + reading.pendingBytes();
     long left = reading.freeBytes() - reading.pendingBytes() - compaction;
-    return Math.max(0, (left - reserveBytes(reading.diskBytes()) / 2) / COPIES);
+    long reserve = reserveBytes(reading.diskBytes());
+    long onDisk = left - reserve + reserve / OVERSHOOT;
+    long inQuota =
+        maxStoreBytes + maxStoreBytes / OVERSHOOT - reading.storeBytes() - reading.pendingBytes();
+    return Math.max(0, (maxStoreBytes > 0 ? Math.min(onDisk, inQuota) : onDisk) / COPIES);
   }
 
   /**
@@ -182,12 +190,12 @@ public record WriteRules(
   }
 
   /**
-   * Returns how many bytes locks and queues may write before the next check, while other puts are
-   * refused. These writes may let the data exceed the size limit of the store by a quarter. The
-   * commit log does not count toward that size, because the log is trimmed during an alarm. An
-   * eighth of the disk's reserve is kept for deletes alone.
+   * Returns how many bytes locks, workers and {@linkplain FolderShares light folders} may still
+   * write during an alarm. These writes may let the data exceed the size limit of the store by a
+   * quarter. The commit log does not count toward that size, because the log is trimmed during an
+   * alarm. An eighth of the disk's reserve is kept for deletes alone.
    */
-  public long coordinationReserveBytes(Reading reading, long logBytes) {
+  public long lastReserveBytes(Reading reading, long logBytes) {
     long reserve = reserveBytes(reading.diskBytes());
     long onDisk =
         (reading.freeBytes() - reading.pendingBytes() - threshold(reserve / 2, true)) / COPIES;

@@ -11,6 +11,7 @@ import io.varve.model.api.StoreException;
 import io.varve.model.status.StorageStats;
 import io.varve.model.status.StoreStatus;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.usage.StoredBytes;
 import io.varve.store.StoreManager;
 import io.varve.store.StoreSession;
 import java.io.IOException;
@@ -92,7 +93,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
     WriteRules.Reading reading = read(Collections.min(disks, comparingLong(Space::freeBytes)));
     WriteMonitorStats before = stats;
     WriteRules.Verdict now = rules.evaluate(before.verdict(), reading);
-    admission.setPolicy(now.policy(), capacityBytes(now.policy(), reading));
+    setPolicy(now.policy(), reading);
     admission.setMaxBytesPerSecond(rules.maxBytesPerSecond(reading));
     MvccStore store = sessions.latest().store();
     boundHistory(store, ofStore);
@@ -133,10 +134,29 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
     store.retention().setDefaultMaxHistoryBytes(rules.defaultMaxHistoryBytes(disk.totalBytes()));
   }
 
+  /** The folders are measured before a policy needs them, and forgotten only after it. */
+  private void setPolicy(WriteAdmission.Policy policy, WriteRules.Reading reading) {
+    boolean hasShares = policy.admitted() == WriteAdmission.Admitted.DELETES && measureFolders();
+    admission.setPolicy(policy, capacityBytes(policy, reading));
+    if (!hasShares) {
+      admission.shares().clear();
+    }
+  }
+
+  private boolean measureFolders() {
+    try {
+      var stored = new StoredBytes(sessions.store());
+      admission.shares().measure(stored::flushed, stored::forEachUnflushed);
+      return true;
+    } catch (StoreException _) {
+      return false; // a store that cannot be read takes no writes either
+    }
+  }
+
   private long capacityBytes(WriteAdmission.Policy policy, WriteRules.Reading reading) {
     StoreStatus status = lastStatus;
     return policy.admitted() == WriteAdmission.Admitted.DELETES
-        ? rules.coordinationReserveBytes(reading, status == null ? 0 : status.logBytes())
+        ? rules.lastReserveBytes(reading, status == null ? 0 : status.logBytes())
         : rules.capacityBytes(reading);
   }
 
@@ -213,10 +233,12 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
   private static String explain(WriteRules.Alarm alarm, WriteRules.Reading reading) {
     return switch (alarm) {
       case DISK ->
-          "The disk has %s of %s bytes free. Free disk space, delete keys, or enlarge the volume."
+          ("The disk has %s of %s bytes free. Writes to the folders that fill it are refused; varve"
+                  + " du lists the largest. Free disk space, delete keys, or enlarge the volume.")
               .formatted(reading.freeBytes(), reading.diskBytes());
       case QUOTA ->
-          "The store has %s bytes. Delete keys, or raise varve.disk.max-store-bytes."
+          ("The store has %s bytes. Writes to the folders that fill it are refused; varve du lists"
+                  + " the largest. Delete keys, or raise varve.disk.max-store-bytes.")
               .formatted(reading.storeBytes());
       case STALL ->
           reading.isPruneBehind()

@@ -75,10 +75,11 @@ public final class LimitErrors {
   public static StoreException diskFull(long freeBytes, long pendingBytes, long reserveBytes) {
     return error(
         ErrorCode.DISK_FULL,
-        ("The disk of the store has %s bytes free, %s of which are reserved for pending"
-                + " writes; %s must stay free. Free some space on the disk. Alternatively, delete"
-                + " keys, then prune with keepVersions 1 and keepAge PT0S (which also removes the"
-                + " history), and then compact. Writes resume automatically.")
+        ("The disk of the store has %s bytes free, %s of which are reserved for pending writes; %s"
+                + " must stay free. Free some space on the disk. Alternatively, find the largest"
+                + " folders with varve du, delete keys or jobs, then prune with keepVersions 1 and"
+                + " keepAge PT0S (which also removes the history), and then compact. Writes resume"
+                + " automatically.")
             .formatted(freeBytes, pendingBytes, reserveBytes),
         context("freeBytes", freeBytes, "pendingBytes", pendingBytes, "limit", reserveBytes));
   }
@@ -87,10 +88,11 @@ public final class LimitErrors {
   public static StoreException storeFull(long storeBytes, long maxBytes, long resumeBytes) {
     return error(
         ErrorCode.DISK_FULL,
-        ("The store has reached varve.disk.max-store-bytes, which allows %s bytes. It"
-                + " has %s bytes now, and writes resume automatically below %s. Raise the limit."
-                + " Alternatively, delete keys, then prune with keepVersions 1 and keepAge PT0S"
-                + " (which also removes the history), and then compact.")
+        ("The store has reached varve.disk.max-store-bytes, which allows %s bytes. It has %s bytes"
+                + " now, and writes resume automatically below %s. Raise the limit. Alternatively,"
+                + " find the largest folders with varve du, delete keys or jobs, then prune with"
+                + " keepVersions 1 and keepAge PT0S (which also removes the history), and then"
+                + " compact.")
             .formatted(maxBytes, storeBytes, resumeBytes),
         context("actual", storeBytes, "limit", maxBytes));
   }

@@ -200,8 +200,10 @@ final class RetentionManager {
   }
 
   private List<Cutoff> limited(RetentionPolicy policy, List<Cutoff> cutoffs, long flushed) {
-    long upTo = Math.min(flushed, olderThan(RetentionPolicy.MIN_AGE_BY_SIZE));
-    return sizeLimit(policy, upTo).apply(policy.byKey(), cutoffs, giveUpBytes.getAndSet(0));
+    long giveUp = giveUpBytes.getAndSet(0);
+    long upTo =
+        giveUp > 0 ? flushed : Math.min(flushed, olderThan(RetentionPolicy.MIN_AGE_BY_SIZE));
+    return sizeLimit(policy, upTo).apply(policy.byKey(), cutoffs, giveUp);
   }
 
   private HistorySizeLimit sizeLimit(RetentionPolicy policy, long upTo) {

@@ -67,8 +67,8 @@ public final class StoreRetention {
 
   /**
    * Lets the next prune remove about the given number of bytes of the oldest history under the
-   * default rule, but no more than a size limit could remove. In a cluster, this call has an effect
-   * only on the leader, when the leader logs its next cutoffs.
+   * default rule, whatever its age, from the ranges that a size limit would shorten. In a cluster,
+   * this call has an effect only on the leader, when the leader logs its next cutoffs.
    */
   public void giveUpHistory(long bytes) {
     retention.giveUp(bytes);

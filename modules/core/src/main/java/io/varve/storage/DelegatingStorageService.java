@@ -59,6 +59,11 @@ public final class DelegatingStorageService implements StorageService {
   }
 
   @Override
+  public long approximateBytes(ColumnFamily family, byte[] from, byte[] to) {
+    return current.get().approximateBytes(family, from, to);
+  }
+
+  @Override
   public List<StorageFile> files() {
     return current.get().files();
   }

@@ -52,6 +52,11 @@ public final class ReadOnlyStorage implements StorageService {
   }
 
   @Override
+  public long approximateBytes(ColumnFamily family, byte[] from, byte[] to) {
+    return engine().approximateBytes(family, from, to);
+  }
+
+  @Override
   public List<StorageFile> files() {
     return engine().files();
   }

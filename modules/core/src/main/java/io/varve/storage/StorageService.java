@@ -67,6 +67,20 @@ public interface StorageService extends AutoCloseable {
   }
 
   /**
+   * Estimates the bytes on disk of the ingested rows at or above {@code from} and below {@code to},
+   * which may include removed rows. RocksDB reads only the indexes of its files for that.
+   */
+  default long approximateBytes(ColumnFamily family, byte[] from, byte[] to) {
+    long bytes = 0;
+    try (StorageIterator rows = iterate(family, from, to)) {
+      for (rows.seekToFirst(); rows.valid(); rows.next()) {
+        bytes += rows.key().length + rows.valueBytes();
+      }
+    }
+    return bytes;
+  }
+
+  /**
    * Compacts all of {@code family} to free the space of removed entries. Blocks until it is done.
    */
   default void compact(ColumnFamily family) {

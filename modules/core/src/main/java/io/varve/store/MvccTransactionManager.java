@@ -16,6 +16,7 @@ import io.varve.mvcc.Tags;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.mvcc.read.Timeline;
+import io.varve.mvcc.usage.UsageSurvey;
 import io.varve.txn.Executed;
 import io.varve.txn.IdempotentRequests;
 import io.varve.txn.MirroredRangeManager;
@@ -170,6 +171,12 @@ public interface MvccTransactionManager {
    * revision. The timeline examines at most {@code maxVersions} versions.
    */
   <T> T timeline(KeyRanges range, long maxVersions, BiFunction<Revision, Timeline, T> work);
+
+  /**
+   * Prepares an estimate of the keys, history and jobs in each folder below {@code prefix}, or at
+   * the top level if that is null. Only the keys and queues in {@code readable} are counted.
+   */
+  UsageSurvey usage(@Nullable Key prefix, KeyRanges readable);
 
   /**
    * Passes {@code work} the newest visible revision, and a page of at most {@code limit} commits

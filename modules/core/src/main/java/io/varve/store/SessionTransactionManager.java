@@ -18,6 +18,7 @@ import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.mvcc.read.Timeline;
+import io.varve.mvcc.usage.UsageSurvey;
 import io.varve.txn.Executed;
 import io.varve.txn.IdempotentRequests;
 import io.varve.txn.MirroredRangeManager;
@@ -148,6 +149,11 @@ public final class SessionTransactionManager implements MvccTransactionManager {
         Snapshot before = after.previous()) {
       return work.apply(new SnapshotDiff(before, after));
     }
+  }
+
+  @Override
+  public UsageSurvey usage(@Nullable Key prefix, KeyRanges readable) {
+    return new UsageSurvey(store(), prefix, readable);
   }
 
   @Override

@@ -92,11 +92,19 @@ final class WriteRulesTest {
   }
 
   @Test
-  void capacityBytes_leavesSpaceForPendingWorkAndHalfTheReserve() {
-    assertThat(rules.capacityBytes(new Reading(6_500, DISK, 0, 0, 0, 0, 0, 0))).isEqualTo(2_000);
-    assertThat(rules.capacityBytes(new Reading(5_500, DISK, 1_000, 0, 4, 600, 0, 0)))
+  void capacityBytes_leavesSpaceForPendingWorkAndMostOfTheReserve() {
+    assertThat(rules.capacityBytes(new Reading(6_875, DISK, 0, 0, 0, 0, 0, 0))).isEqualTo(2_000);
+    assertThat(rules.capacityBytes(new Reading(5_875, DISK, 1_000, 0, 4, 600, 0, 0)))
         .isEqualTo(800);
     assertThat(rules.capacityBytes(new Reading(5_000, DISK, 1_000, 0, 4, 9_000, 0, 0))).isZero();
+  }
+
+  @Test
+  void capacityBytes_endsSoonAfterTheQuota() {
+    WriteRules quota = WriteRules.of(0, 800);
+
+    assertThat(quota.capacityBytes(new Reading(DISK, DISK, 100, 500, 0, 0, 0, 0))).isEqualTo(100);
+    assertThat(quota.capacityBytes(new Reading(DISK, DISK, 0, 900, 0, 0, 0, 0))).isZero();
   }
 
   @Test

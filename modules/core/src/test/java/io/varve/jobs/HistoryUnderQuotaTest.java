@@ -9,6 +9,7 @@ import io.varve.backpressure.WriteRules;
 import io.varve.log.LogRetention;
 import io.varve.log.Write;
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
@@ -168,6 +169,36 @@ final class HistoryUnderQuotaTest {
     var reading = new WriteRules.Reading(0, QUOTA_BYTES, 0, QUOTA_BYTES, 0, 0, 0, 0);
     reclaimer.accept(new WriteMonitorStats(WriteRules.Verdict.OK, reading, 0, 0, excessBytes));
     return stores.store().retention().status().historyBytes();
+  }
+
+  @Test
+  void burstOfOneKey_losesItsNewestHistory_andItsNeighborLosesNone() {
+    Instant start = now;
+    Revision neighbor = write("neighbor/key");
+    write("neighbor/key");
+    for (int i = 0; i < 60; i++) {
+      now = start;
+      write("busy");
+    }
+    now = start;
+    assertThat(historyAfterShortage(0)).as("while there is space").isGreaterThan(14L << 20);
+
+    assertThat(historyAfterShortage(8 << 20)).isLessThan(8L << 20);
+    assertThat(
+            stores.store().retention().safePoints().highest(KeyRange.prefix(Key.of("neighbor/"))))
+        .isLessThan(neighbor.value());
+  }
+
+  @Test
+  void storeThatNewKeysHaveFilled_keepsTheLittleHistoryOfItsNeighbor() {
+    for (int i = 0; i < 6; i++) {
+      write("neighbor/key");
+    }
+    for (int i = 0; i < 110; i++) {
+      write("uploads/" + i);
+    }
+
+    assertThat(historyAfterShortage(8 << 20)).isGreaterThan(5L * VALUE_BYTES);
   }
 
   @Test

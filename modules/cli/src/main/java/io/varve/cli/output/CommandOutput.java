@@ -67,7 +67,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
   private static String cell(String name, JsonNode value) {
     if (value.isMissingNode() || value.isNull()) {
       return "-";
-    } else if (name.equals("bytes")) {
+    } else if (name.equals("bytes") || name.endsWith("Bytes")) {
       return StatusViews.size(value.asLong());
     }
     return value.isString() ? shown(value) : value.toString();

@@ -32,15 +32,21 @@ public final class FolderLister {
    * empty name selects the top level.
    */
   public FolderLister(EntryReader reader, byte[] folder) {
-    boolean isComplete = folder.length == 0 || folder[folder.length - 1] == SLASH;
-    byte[] path = isComplete ? folder : Arrays.copyOf(folder, folder.length + 1);
+    byte[] path = withSlash(folder);
     this.reader = reader;
     this.depth = path.length;
-    if (depth > 0) {
-      path[depth - 1] = SLASH;
-    }
     this.start = depth == 0 ? null : VarveKey.of(path);
     this.end = depth == 0 ? null : prefixEnd(path);
+  }
+
+  /** Returns the prefix of a folder, which ends with a slash unless it is empty. */
+  public static byte[] withSlash(byte[] folder) {
+    if (folder.length == 0 || folder[folder.length - 1] == SLASH) {
+      return folder;
+    }
+    byte[] path = Arrays.copyOf(folder, folder.length + 1);
+    path[folder.length] = SLASH;
+    return path;
   }
 
   private FolderLister(EntryReader reader, VarveKey prefix, int depth) {

@@ -4,6 +4,8 @@ import io.varve.client.RetryPolicy;
 import io.varve.client.UnknownOutcomeException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import io.varve.client.VarveKey;
+import io.varve.client.VarveScan;
 import io.varve.client.history.HistoryPoint;
 import io.varve.client.internal.Internal;
 import io.varve.client.internal.JsonBinding;
@@ -122,6 +124,21 @@ public final class VarveAdmin {
    */
   public List<HotKey> hotKeys(int limit) {
     return list("/v1/conflicts/top?limit=" + limit, "keys", JsonBinding.to(HotKey.class));
+  }
+
+  /**
+   * Estimates the keys, history and jobs of the folders directly below a prefix. This call requires
+   * a role that can read keys, and counts only what the caller may read.
+   *
+   * @param prefix the folder to look into; null for the top level
+   * @param limit the number of items, at most 1,000
+   */
+  public UsageReport usage(@Nullable VarveKey prefix, int limit) {
+    RequestPaths.Query query =
+        RequestPaths.scan(prefix == null ? VarveScan.all() : VarveScan.prefix(prefix), null);
+    return transport
+        .send(Call.read("/v1/usage" + query.add("limit", limit)))
+        .read(JsonBinding.to(UsageReport.class));
   }
 
   /**

@@ -35,7 +35,7 @@ public record RetentionPolicy(
 
   /**
    * The minimum age of history that may be removed because of its size. Younger history is kept,
-   * however large it is.
+   * however large it is, until the store runs short of space.
    */
   public static final Duration MIN_AGE_BY_SIZE = Duration.ofMinutes(5);
 

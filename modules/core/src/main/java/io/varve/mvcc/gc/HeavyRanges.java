@@ -95,9 +95,7 @@ final class HeavyRanges {
     Scan current =
         scan == null
             ? beginIfDue(
-                rules,
-                flushed,
-                isShortOfSpace && sparedBytes() > HistorySizeLimit.bytesToSpare(0, maxHistoryBytes))
+                rules, flushed, isShortOfSpace && sparedBytes() > bytesToSpare(0, maxHistoryBytes))
             : scan;
     if (current == null) {
       return true;
@@ -111,7 +109,7 @@ final class HeavyRanges {
     }
     List<RangeMap.Part<Long>> parts =
         current.bytes.toMap().parts().stream().filter(part -> part.value() > 0).toList();
-    long spared = HistorySizeLimit.bytesToSpare(bytesOf(parts), maxHistoryBytes);
+    long spared = bytesToSpare(bytesOf(parts), maxHistoryBytes);
     write(
         new Measured(
             current.cutoffs.valuesIn(KeyRange.ALL).toList(),
@@ -123,6 +121,11 @@ final class HeavyRanges {
                   progress.update(range.id, new StorageBatch(), now -> now.isMeasured = false));
     }
     return true;
+  }
+
+  private long bytesToSpare(long historyBytes, long maxHistoryBytes) {
+    return HistorySizeLimit.bytesToSpare(
+        historyBytes, maxHistoryBytes, storage.stats().liveSstBytes());
   }
 
   /** Returns the ranges whose retained versions a cut has left behind. */

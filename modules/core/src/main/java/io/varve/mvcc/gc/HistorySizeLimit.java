@@ -35,10 +35,16 @@ public record HistorySizeLimit(
   /** What stays spared on a full disk, unless that is above {@link #MIN_SPARED} of the bound. */
   private static final long MIN_SPARED_BYTES = 1 << 20;
 
+  /**
+   * History up to the size of the store divided by this number is spared too. Giving it up would
+   * free little, and would let the folder that fills the store shorten the past of its neighbors.
+   */
+  private static final int SPARED_PART_OF_STORE = 16;
+
   /** Returns the bytes that the light prefixes share, and that a cut of some history spares. */
-  static long bytesToSpare(long historyBytes, long maxBytes) {
+  static long bytesToSpare(long historyBytes, long maxBytes, long storeBytes) {
     return Math.clamp(
-        historyBytes / 2,
+        Math.max(historyBytes / 2, storeBytes / SPARED_PART_OF_STORE),
         Math.min(MIN_SPARED_BYTES, (long) (MIN_SPARED * maxBytes)),
         (long) (MAX_SPARED * maxBytes));
   }

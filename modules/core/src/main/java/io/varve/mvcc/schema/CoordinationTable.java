@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CoordinationTable {
 
+  /** The beginning of the row of a job's value, before the name of its queue and a zero byte. */
+  public static final Key JOB_VALUES = Key.of("v");
+
   private static final byte PREFIX = 'q';
 
   private final StorageService storage;
@@ -77,9 +80,11 @@ public final class CoordinationTable {
   /** Returns the value of a row, or null. */
   public @Nullable Value get(Key key) {
     Unflushed recent = unflushed.get(key);
-    if (recent != null) {
-      return recent.value;
-    }
+    return recent == null ? getFlushed(key) : recent.value;
+  }
+
+  /** Returns the value that a row had at the last flush, or null. */
+  public @Nullable Value getFlushed(Key key) {
     byte[] stored = storage.get(ColumnFamily.CURRENT, storedKey(key));
     return stored == null ? null : VersionValueCodec.decode(stored);
   }
@@ -189,6 +194,36 @@ public final class CoordinationTable {
   /** Returns a row key above all stored rows. */
   public static byte[] upperBound() {
     return new byte[] {PREFIX + 1};
+  }
+
+  /** Returns the name of the queue if a row is the value of a job, or else null. */
+  public static @Nullable Key queueOfJobValue(Key row) {
+    return row.startsWith(JOB_VALUES)
+        ? Key.wrap(Arrays.copyOfRange(row.array(), 1, indexOfZero(row)))
+        : null;
+  }
+
+  /**
+   * Returns the stored key between the job values of the queues below {@code name} and those of all
+   * other queues. Null stands for a name above all names.
+   */
+  public static byte[] jobValuesFrom(@Nullable Key name) {
+    if (name == null) {
+      return upperBound();
+    }
+    int length = indexOfZero(name); // no name has a zero byte, so what follows makes no difference
+    boolean isCut = length < name.length();
+    ByteBuffer bound = ByteBuffer.allocate(2 + length + (isCut ? 1 : 0));
+    bound.put(PREFIX).put(JOB_VALUES.array()).put(name.array(), 0, length);
+    return (isCut ? bound.put((byte) 1) : bound).array();
+  }
+
+  private static int indexOfZero(Key key) {
+    int index = 0;
+    while (index < key.length() && key.array()[index] != 0) {
+      index++;
+    }
+    return index;
   }
 
   private static byte[] storedKey(Key key) {

@@ -52,12 +52,20 @@ public record CurrentRow(long revision, int historyBytes, byte[] version) {
   /** Reads the row of a key; null if the key is not live, or not converted yet. */
   public static @Nullable CurrentRow find(StorageService storage, Key key) {
     byte[] value = storage.get(ColumnFamily.CURRENT, key(key));
-    return value == null
-        ? null
-        : new CurrentRow(
-            revisionIn(value),
-            ByteBuffer.wrap(value).getInt(Long.BYTES),
-            Arrays.copyOfRange(value, HEADER_BYTES, value.length));
+    return value == null ? null : decode(value);
+  }
+
+  /** Reads the value of a row. */
+  public static CurrentRow decode(byte[] value) {
+    return new CurrentRow(
+        revisionIn(value),
+        ByteBuffer.wrap(value).getInt(Long.BYTES),
+        Arrays.copyOfRange(value, HEADER_BYTES, value.length));
+  }
+
+  /** Returns the size of the version, whether this row or the history has it. */
+  public int versionBytes() {
+    return isPointer() ? historyBytes : version.length;
   }
 
   static long revisionIn(byte[] value) {

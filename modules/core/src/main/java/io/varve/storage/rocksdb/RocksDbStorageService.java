@@ -18,6 +18,7 @@ import io.varve.storage.StorageService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -34,9 +35,12 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
@@ -321,6 +325,23 @@ public final class RocksDbStorageService implements StorageService {
           db.dropColumnFamily(retired);
           handles.closeEarly(retired); // RocksDB keeps the files while the handle is open
           manifest.noteLength();
+        });
+  }
+
+  @Override
+  public long approximateBytes(ColumnFamily family, byte[] from, byte[] to) {
+    if (Arrays.compareUnsigned(from, to) >= 0) {
+      return 0;
+    }
+    return guarded(
+        "estimate the size of a range",
+        () -> {
+          try (var start = new Slice(from);
+              var limit = new Slice(to)) {
+            List<Range> range = List.of(new Range(start, limit));
+            return db.getApproximateSizes(
+                    database.family(family), range, SizeApproximationFlag.INCLUDE_FILES)[0];
+          }
         });
   }
 

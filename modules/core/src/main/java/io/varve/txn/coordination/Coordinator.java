@@ -6,6 +6,7 @@ import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -85,13 +86,13 @@ public final class Coordinator {
    */
   public CoordinationCommit commitOf(
       Collection<CoordinationStep> steps, Consumer<CoordinationStep> refused) {
+    List<CoordinationStep> added =
+        steps.stream().filter(CoordinationStep.Add.class::isInstance).toList();
     var demand =
         new WriteAdmission.Coordination(
-            steps.stream()
-                .filter(CoordinationStep.Add.class::isInstance)
-                .mapToLong(CoordinationStep::bytes)
-                .sum(),
-            steps.stream().anyMatch(CoordinationStep.Acknowledge.class::isInstance));
+            added.stream().mapToLong(CoordinationStep::bytes).sum(),
+            steps.stream().anyMatch(CoordinationStep.Acknowledge.class::isInstance),
+            added.stream().map(step -> step.name().key()).toList());
     return drafts.part(
         demand,
         draft -> {

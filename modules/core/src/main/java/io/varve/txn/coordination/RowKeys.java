@@ -29,8 +29,6 @@ final class RowKeys {
   static final Key CLAIMS = Key.of("H");
   static final Key TIMERS = Key.of("T");
 
-  private static final Key VALUES = Key.of("v");
-
   private RowKeys() {}
 
   static Key lock(ResourceName lock) {
@@ -62,7 +60,7 @@ final class RowKeys {
   }
 
   static Key value(Job job) {
-    return ofJob(VALUES.array(), job.queue(), job.id());
+    return ofJob(CoordinationTable.JOB_VALUES.array(), job.queue(), job.id());
   }
 
   static Key timer(Job job) {

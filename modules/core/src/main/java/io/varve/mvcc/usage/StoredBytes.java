@@ -1,0 +1,45 @@
+package io.varve.mvcc.usage;
+
+import io.varve.log.LogRecord;
+import io.varve.log.Write;
+import io.varve.memtable.MemTable;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.schema.CoordinationTable;
+import java.util.Arrays;
+import java.util.function.ObjLongConsumer;
+
+/**
+ * Tells how much space the keys, the history and the jobs of a range take on the disk, without
+ * reading a row. Thread-safe.
+ */
+public record StoredBytes(MvccStore store) {
+  /** Estimates the bytes in SST files, including removed rows that wait for a compaction. */
+  public long flushed(KeyRange range) {
+    return Arrays.stream(UsageTable.values())
+        .mapToLong(
+            table ->
+                store.storage().approximateBytes(table.family, table.from(range), table.to(range)))
+        .sum();
+  }
+
+  /**
+   * Passes on the key, or the name of the queue, and the size of each write that is not flushed.
+   */
+  public void forEachUnflushed(ObjLongConsumer<Key> action) {
+    for (MemTable memTable : store.commits().memTables().view().unflushed()) {
+      memTable.forEachRecord(logged -> forEachWrite(logged, action));
+    }
+  }
+
+  private static void forEachWrite(LogRecord logged, ObjLongConsumer<Key> action) {
+    logged.writes().forEach(write -> action.accept(write.key(), write.bytes()));
+    for (Write row : logged.coordinationRows()) {
+      Key queue = CoordinationTable.queueOfJobValue(row.key());
+      if (queue != null) {
+        action.accept(queue, row.bytes());
+      }
+    }
+  }
+}

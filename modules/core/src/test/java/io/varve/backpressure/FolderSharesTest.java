@@ -1,0 +1,155 @@
+package io.varve.backpressure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.log.Write;
+import io.varve.log.WriteSet;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.LimitErrors;
+import io.varve.model.Value;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+
+/** A full store has 100 MB, and 10 MB more to share. */
+final class FolderSharesTest {
+  private static final int MB = 1 << 20;
+  private static final long LIMIT = 110L * MB;
+
+  private final Map<Key, Long> flushed = new HashMap<>();
+  private final Map<Key, Long> unflushed = new HashMap<>();
+  private WriteAdmission admission = new WriteAdmission();
+
+  private void store(String key, long megabytes) {
+    flushed.put(Key.of(key), megabytes * MB);
+  }
+
+  private static long bytesIn(Map<Key, Long> sizes, KeyRange range) {
+    return sizes.entrySet().stream()
+        .filter(size -> range.contains(size.getKey()))
+        .mapToLong(Map.Entry::getValue)
+        .sum();
+  }
+
+  private long leftBytes() {
+    return LIMIT - bytesIn(flushed, KeyRange.ALL) - bytesIn(unflushed, KeyRange.ALL);
+  }
+
+  /** Checks the store as the monitor does, and then tries a commit. */
+  private boolean admits(
+      String name, int bytes, WriteSet writes, WriteAdmission.Coordination jobs) {
+    admission
+        .shares()
+        .measure(range -> bytesIn(flushed, range), each -> unflushed.forEach(each::accept));
+    admission.setPolicy(
+        new WriteAdmission.Policy(
+            WriteAdmission.Admitted.DELETES, () -> LimitErrors.storeFull(9, 9, 8), 0),
+        leftBytes());
+    try {
+      admission.admit(writes, jobs);
+    } catch (StoreException e) {
+      assertThat(e.code()).isEqualTo(ErrorCode.DISK_FULL);
+      return false;
+    }
+    unflushed.merge(Key.of(name), (long) bytes, Long::sum);
+    return true;
+  }
+
+  private static WriteSet write(String key, int bytes) {
+    return WriteSet.of(List.of(new Write(Key.of(key), Value.wrap(new byte[bytes], null))));
+  }
+
+  private boolean put(String key, int bytes) {
+    return admits(key, bytes, write(key, bytes), WriteAdmission.Coordination.NONE);
+  }
+
+  private boolean enqueue(String queue, int bytes) {
+    var job = new WriteAdmission.Coordination(bytes, false, List.of(Key.of(queue)));
+    return admits(queue, bytes, WriteSet.NONE, job);
+  }
+
+  private boolean finishJob(String key, int bytes) {
+    return admits(key, bytes, write(key, bytes), new WriteAdmission.Coordination(0, true));
+  }
+
+  /** Tries to write 20 MB, and returns the bytes that were admitted. */
+  private long flood(IntFunction<String> key) {
+    long before = leftBytes();
+    for (int i = 0; i < 200; i++) {
+      var _ = put(key.apply(i), 100_000);
+    }
+    return before - leftBytes();
+  }
+
+  @Test
+  void folderThatFillsTheStore_isRefusedWithItsQueues_whileOthersGoOn() {
+    store("a/big", 100);
+
+    assertThat(put("a/more", 1)).isFalse();
+    assertThat(enqueue("a/queue", 1)).isFalse();
+    assertThat(put("b/key", MB)).isTrue();
+    assertThat(enqueue("b/queue", MB)).isTrue();
+    assertThat(put("flat", 1)).isTrue();
+  }
+
+  @Test
+  void unflushedWrites_count() {
+    unflushed.put(Key.of("session:1"), 100L * MB);
+
+    assertThat(put("session:2", 1)).isFalse();
+    assertThat(put("settings:1", 1)).isTrue();
+  }
+
+  @Test
+  void team_gainsNothingByMovingToOtherFolders_norByARestart() {
+    Set<KeyRange> grants =
+        Set.of(
+            KeyRange.ALL,
+            KeyRange.prefix(Key.of("teams/")),
+            KeyRange.prefix(Key.of("teams/a/")),
+            KeyRange.prefix(Key.of("teams/b/")));
+    store("teams/a/old/key", 100);
+
+    for (int start = 0; start < 3; start++) {
+      admission = new WriteAdmission();
+      admission.shares().useGrants(() -> grants);
+      assertThat(flood(i -> "teams/a/" + i + "/key")).isZero();
+      assertThat(put("teams/b/key", 1_000)).isTrue();
+    }
+  }
+
+  @Test
+  void smallFolderThatGrowsFast_isStoppedBeforeALargeQuietOne() {
+    store("archive/old", 80);
+    store("uploads/new", 20);
+
+    assertThat(flood(i -> "uploads/" + i)).isBetween(2L * MB, 3L * MB);
+    assertThat(put("archive/note", 10_000)).isTrue();
+  }
+
+  @Test
+  void everNewFolders_leaveSpaceForLocksAndWorkers() {
+    store("a/big", 100);
+
+    assertThat(flood(i -> i + "/key")).isLessThan(8L * MB);
+    assertThat(finishJob("a/result", MB)).isTrue();
+  }
+
+  @Test
+  void workersOfTheFullFolder_finishJobs_butLeaveHalfTheSpace() {
+    store("a/queue", 100);
+
+    for (int i = 0; i < 200; i++) {
+      var _ = finishJob("a/result", 100_000);
+    }
+
+    assertThat(leftBytes()).isBetween(49L * MB / 10, 51L * MB / 10);
+    assertThat(put("b/key", MB)).isTrue();
+  }
+}

@@ -1,0 +1,131 @@
+package io.varve.web.data.scan;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.Key;
+import io.varve.model.KeyRange;
+import io.varve.model.api.ErrorCode;
+import io.varve.mvcc.usage.Usage;
+import io.varve.mvcc.usage.UsageSurvey;
+import io.varve.security.access.Action;
+import io.varve.store.MvccTransactionManager;
+import io.varve.web.auth.Requires;
+import io.varve.web.json.Bytes;
+import io.varve.web.json.OffloadableResponse;
+import io.varve.web.limits.Bulkheads;
+import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiParams;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ServedBy;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Tells which folders take the space of the store. */
+@RestController
+@ServedBy(ServedBy.Node.ANY_CURRENT)
+@Requires(Requires.Permission.PER_OPERATION)
+@Tag(name = "Ranges and history")
+final class UsageController {
+  private static final int DEFAULT_LIMIT = 100;
+
+  private final MvccTransactionManager transactions;
+  private final Bulkheads bulkheads;
+  private final WorkPools pools;
+
+  UsageController(MvccTransactionManager transactions, Bulkheads bulkheads, WorkPools pools) {
+    this.transactions = transactions;
+    this.bulkheads = bulkheads;
+    this.pools = pools;
+  }
+
+  @Operation(
+      summary = "Estimate the size of each folder",
+      description =
+          "Lists the largest folders, keys and queues directly below a prefix. A folder ends with"
+              + " `/`. Only what the caller may read is counted. Sizes are bytes before"
+              + " compression, and the numbers of a large folder are estimated from samples.")
+  @ApiParams.KeyEncoding
+  @Parameter(
+      name = "prefix",
+      description = "The folder to look into; by default, the top level.",
+      example = "users/")
+  @Parameter(
+      name = "limit",
+      description = "The maximum number of items.",
+      schema =
+          @Schema(
+              type = "integer",
+              format = "int32",
+              minimum = "1",
+              maximum = "" + UsageSurvey.MAX_ITEMS,
+              defaultValue = "" + DEFAULT_LIMIT),
+      example = "10")
+  @ApiErrors(ErrorCode.KEY_TOO_LARGE)
+  @ApiResponse(responseCode = "200", description = "The total, and the largest items.")
+  @GetMapping(path = "/v1/usage", produces = MediaType.APPLICATION_JSON_VALUE)
+  UsageResponse getUsage(ApiRequest request) {
+    Key prefix = request.query().key("prefix");
+    int limit = request.query().count("limit", DEFAULT_LIMIT, UsageSurvey.MAX_ITEMS);
+    request
+        .caller()
+        .requireSome(Action.READ, prefix == null ? KeyRange.ALL : KeyRange.prefix(prefix));
+    return bulkheads.scan(
+        () -> {
+          UsageSurvey survey =
+              transactions.usage(prefix, request.caller().principal().of(Action.READ));
+          for (boolean hasMore = pools.work(survey::step); hasMore; ) {
+            request.budget().resize(survey.heapBytes());
+            hasMore = pools.next(survey::step);
+          }
+          return new UsageResponse(
+              UsageJson.of(survey.total()),
+              survey.largest(limit).stream().map(ItemJson::of).toList(),
+              survey.hasMoreThan(limit) ? true : null);
+        });
+  }
+
+  @Schema(description = "The contents of a folder.")
+  record UsageResponse(
+      @Schema(description = "The sum of all items, listed or not.") UsageJson total,
+      @Schema(description = "The largest items, the largest first.") List<ItemJson> items,
+      @Schema(description = "True if there are further items; otherwise omitted.", example = "true")
+          @Nullable Boolean more)
+      implements OffloadableResponse {
+    @Override
+    public int itemCount() {
+      return items.size();
+    }
+  }
+
+  @Schema(name = "UsageItem", description = "A folder, or a single key or queue.")
+  record ItemJson(
+      @Schema(description = "The prefix of the folder, or the whole name.", example = "users/ada/")
+          Bytes name,
+      @Schema(description = "Its contents.") UsageJson usage) {
+    static ItemJson of(UsageSurvey.Item item) {
+      return new ItemJson(Bytes.of(item.range().first()), UsageJson.of(item.usage()));
+    }
+  }
+
+  @Schema(name = "Usage", description = "Keys, history and jobs, with their sizes in bytes.")
+  record UsageJson(
+      @Schema(description = "The number of live keys.", example = "1200") long keys,
+      @Schema(description = "The size of these keys and their values.", example = "96000")
+          long liveBytes,
+      @Schema(description = "The size of the older versions.", example = "310000")
+          long historyBytes,
+      @Schema(description = "The number of jobs, including dead letters.", example = "3") long jobs,
+      @Schema(description = "The size of these jobs.", example = "420") long jobBytes) {
+    static UsageJson of(Usage usage) {
+      return new UsageJson(
+          usage.keys(), usage.liveBytes(), usage.historyBytes(), usage.jobs(), usage.jobBytes());
+    }
+  }
+}
