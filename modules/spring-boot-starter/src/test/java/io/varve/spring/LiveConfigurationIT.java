@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.varve.ServerProcess;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveScan;
@@ -14,6 +15,7 @@ import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -535,6 +537,32 @@ final class LiveConfigurationIT {
     varve.deleteRange(VarveScan.prefix(root));
     bean(ContextRefresher.class).refresh();
     assertThat(bean(Pair.class).values()).containsExactly(0, 0);
+  }
+
+  @Test
+  void storeThatHasLostItsDisk_isRejected_untilItHasKeys(@TempDir Path temp) throws IOException {
+    List<String> jvm = List.of("-Xmx256m");
+    int port;
+    try (var first = ServerProcess.start(temp, "first", jvm)) {
+      port = first.port();
+      putLimit(port, "5");
+      start(false, "varve.client.url=http://127.0.0.1:" + port);
+    }
+
+    Path empty = Files.createDirectory(temp.resolve("empty"));
+    try (var _ = ServerProcess.start(empty, "second", jvm, "--server.port=" + port)) {
+      assertThat(awaitRejection(0)).contains("has lost its data");
+      assertThat(shop().getLimit()).isEqualTo(5);
+
+      putLimit(port, "6");
+      await().until(() -> shop().getLimit() == 6);
+    }
+  }
+
+  private void putLimit(int port, String limit) {
+    try (VarveClient client = VarveClient.connect(URI.create("http://127.0.0.1:" + port))) {
+      client.put(root + "app/shop/limit", limit);
+    }
   }
 
   @Test

@@ -179,6 +179,7 @@ final class LiveConfiguration implements SmartLifecycle {
               boolean isInForce = Objects.equals(status.appliedRevision(), status.revision());
               setStatus(stored, status.state(), isInForce, status.reason());
             } else {
+              requireNoLostStore(stored);
               apply(load(stored));
             }
           } catch (InvalidConfigurationException e) {
@@ -189,6 +190,23 @@ final class LiveConfiguration implements SmartLifecycle {
           }
           examined = stored.present();
         });
+  }
+
+  /**
+   * Rejects an empty configuration from a store that has begun anew, as after the loss of a disk. A
+   * delete and a restore raise the revision.
+   */
+  private void requireNoLostStore(StoredConfiguration stored) throws InvalidConfigurationException {
+    StoredConfiguration before = inForce.pass().stored();
+    if (stored.revision() < before.revision() && !hasKeys(stored) && hasKeys(before)) {
+      throw new InvalidConfigurationException(
+          "The store has no configuration, and is behind revision %s, so it has lost its data."
+              .formatted(before.revision()));
+    }
+  }
+
+  private static boolean hasKeys(StoredConfiguration stored) {
+    return stored.present().values().stream().anyMatch(entries -> !entries.isEmpty());
   }
 
   private EnvironmentLoader.Loaded load(StoredConfiguration stored)
