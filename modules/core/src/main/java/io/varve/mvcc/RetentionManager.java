@@ -1,5 +1,6 @@
 package io.varve.mvcc;
 
+import io.varve.clock.ClockGap;
 import io.varve.commit.MetadataChange;
 import io.varve.log.LogRecord;
 import io.varve.log.LogReplication;
@@ -187,13 +188,14 @@ final class RetentionManager {
     long ofAll = state.safePoints().lowest(KeyRange.ALL);
     return state.cutoffs().isEmpty()
         ? values(
-            byKey, rule -> new Cutoff(Math.min(ofAll, olderThan(rule.retention().keepAge())), 0))
+            byKey,
+            rule -> new Cutoff(Math.min(ofAll, surelyOlderThan(rule.retention().keepAge())), 0))
         : state.cutoffs();
   }
 
   /** Returns the current cutoffs by age, combined with the cutoffs by size of {@code before}. */
   private List<Cutoff> aged(RangeMap<RetentionPolicy.Applied> byKey, List<Cutoff> before) {
-    List<Long> byAge = values(byKey, rule -> olderThan(rule.retention().keepAge()));
+    List<Long> byAge = values(byKey, rule -> surelyOlderThan(rule.retention().keepAge()));
     return IntStream.range(0, byAge.size())
         .mapToObj(i -> new Cutoff(byAge.get(i), before.get(i).bySize()))
         .toList();
@@ -228,6 +230,11 @@ final class RetentionManager {
 
   long maxBytes(RetentionPolicy policy) {
     return Objects.requireNonNullElse(policy.maxHistoryBytes(), defaultMaxBytes);
+  }
+
+  /** Returns the last revision that has this age even if the clock was ahead at the start. */
+  private long surelyOlderThan(Duration age) {
+    return times.lastRevisionAt(ClockGap.of(clock).ago(age.toMillis(), clock.millis()));
   }
 
   private long olderThan(Duration age) {

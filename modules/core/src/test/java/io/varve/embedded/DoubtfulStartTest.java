@@ -82,7 +82,7 @@ final class DoubtfulStartTest {
 
   @Test
   void clockAhead_destroysNothing_untilItIsCorrected() {
-    var _ = fill();
+    long old = fill();
 
     for (int start = 0; start < 2; start++) {
       try (Varve varve = open(YEAR)) {
@@ -93,6 +93,7 @@ final class DoubtfulStartTest {
 
     try (Varve varve = open(Duration.ZERO)) {
       assertThat(varve.<Optional<String>>read(now -> now.getText("session"))).contains("x");
+      assertThat(stored(varve, old, "key")).contains("old");
       assertThat(varve.stores().store().holds().list()).hasSize(1);
     }
   }
