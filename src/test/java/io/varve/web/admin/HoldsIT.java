@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.TestPropertySource;
 import tools.jackson.databind.JsonNode;
@@ -64,13 +65,50 @@ final class HoldsIT {
     long leaked = api.put("/v1/kv/leaked", "secret").revision();
     var _ = api.put("/v1/kv/leaked", "replaced");
     String hold = api.post("/v1/admin/holds", "{\"ttl\":\"PT1M\"}").header("Location");
-    String prune = "{\"key\":\"leaked\",\"keepVersions\":1,\"keepAge\":\"PT0S\"}";
+    String prune = "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}";
 
     assertThat(api.post("/v1/admin/prune", prune).body()).contains("\"complete\":false");
     var _ = api.delete(hold);
     assertThat(api.post("/v1/admin/prune", prune).body()).contains("\"complete\":true");
 
     assertThat(api.get("/v1/watch?prefix=leaked&after=" + (leaked - 1)).status()).isEqualTo(410);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"prefix\":\"uploads/\"", "\"key\":\"uploads/a\""})
+  void pruneOfAPrefixOrKey_leavesTheLogAlone(String keys) {
+    long first = api.put("/v1/kv/uploads/a", "1").revision();
+    var _ = api.put("/v1/kv/uploads/a", "2");
+    String rule = "{" + keys + ",\"keepVersions\":1,\"keepAge\":\"PT0S\"";
+
+    long predicted = logTrimmedTo(rule + ",\"dryRun\":true}");
+    JsonNode pruned = api.post("/v1/admin/prune", rule + "}").json();
+
+    assertThat(pruned.get("versions").asLong()).isPositive();
+    assertThat(pruned.get("complete").asBoolean()).isTrue();
+    assertThat(pruned.get("logTrimmedToRevision").asLong())
+        .isEqualTo(predicted)
+        .isLessThanOrEqualTo(first);
+  }
+
+  @Test
+  void dryRun_predictsTheTrimOfTheLog_withAndWithoutAHold() {
+    String rule = "{\"keepVersions\":1,\"keepAge\":\"PT0S\"";
+    long held = api.put("/v1/kv/predicted", "1").revision();
+    String hold = add("{\"ttl\":\"PT1M\"}");
+    long last = api.put("/v1/kv/predicted", "2").revision();
+
+    assertThat(logTrimmedTo(rule + ",\"dryRun\":true}"))
+        .isLessThanOrEqualTo(held)
+        .isEqualTo(logTrimmedTo(rule + "}"));
+    var _ = api.delete(hold);
+    assertThat(logTrimmedTo(rule + ",\"dryRun\":true}"))
+        .isGreaterThan(last)
+        .isEqualTo(logTrimmedTo(rule + "}"));
+  }
+
+  private long logTrimmedTo(String prune) {
+    return api.post("/v1/admin/prune", prune).json().get("logTrimmedToRevision").asLong();
   }
 
   @Test

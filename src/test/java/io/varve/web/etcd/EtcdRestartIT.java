@@ -94,7 +94,8 @@ final class EtcdRestartIT {
   void readsAndWatches_trimmedLog_areServedFromHistory() {
     long start;
     List<Event> live;
-    try (EtcdNode node = new EtcdNode(directory, SMALL_SEGMENTS);
+    String keepsHistory = "--varve.prune.rules[0].prefix=etcd/";
+    try (EtcdNode node = new EtcdNode(directory, SMALL_SEGMENTS, keepsHistory);
         Watches stream = node.client().watches()) {
       EtcdClient etcd = node.client();
       var _ = etcd.put("quiet/key", "");
@@ -105,7 +106,7 @@ final class EtcdRestartIT {
       var _ = etcd.put("busy/b", "", lease);
       var _ = etcd.revoke(lease);
       live = stream.events(4);
-      trimLog(node, "{\"prefix\":\"other/\",\"keepAge\":\"PT0S\"}");
+      trimLog(node, "{\"keepAge\":\"PT0S\"}");
     }
     try (EtcdNode node = new EtcdNode(directory);
         Watches quiet = node.client().watches();

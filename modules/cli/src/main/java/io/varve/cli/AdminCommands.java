@@ -148,8 +148,10 @@ final class AdminCommands {
     VarveKey key = named.key(context);
     if (!dryRun && !confirmation.isConfirmed()) {
       context.confirm(
-          "This removes old versions permanently, and trims the commit log, so watches may be"
-              + " unable to resume.");
+          key != null || named.prefix() != null
+              ? "This removes old versions permanently."
+              : "This removes old versions permanently, and trims the commit log, so watches may be"
+                  + " unable to resume.");
     }
     print(
         context,

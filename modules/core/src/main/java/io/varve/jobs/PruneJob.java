@@ -48,7 +48,7 @@ public final class PruneJob implements Job<PruneResult> {
   }
 
   /**
-   * Prunes on request. Also trims the flushed log, whatever its settings say.
+   * Prunes on request. A prune of all keys also trims the flushed log, whatever its settings say.
    *
    * @param retention the rule, or null for the retention in force. An explicit rule also applies to
    *     versions that are not flushed yet

@@ -45,10 +45,22 @@ public final class BackupPin {
 
   /** Trims as {@link CommitLog#trimBelow} does, but keeps the records that the backup needs. */
   public void trim(StoreId storeId, CommitLog log, long revision, LogRetention keep) {
-    Position now = position;
-    long uploaded = now == null || !now.storeId.equals(storeId) ? 0 : now.revision;
-    log.trimBelow(isSuspended ? revision : Math.min(revision, uploaded), keep);
+    log.trimBelow(unpinned(storeId, revision), keep);
     long keepBytes = Math.max(maxBytes, keep.keepBytes());
     log.trimBelow(revision, new LogRetention(keep.keepAge(), keepBytes).atAnyAge());
+  }
+
+  /** Predicts a {@link #trim} that keeps nothing else, as {@link CommitLog#baseAfterTrim} does. */
+  public long baseAfterTrim(StoreId storeId, CommitLog log, long revision, boolean isSealed) {
+    return Math.max(
+        log.baseAfterTrim(unpinned(storeId, revision), 0, isSealed),
+        log.baseAfterTrim(revision, maxBytes, isSealed));
+  }
+
+  /** Lowers {@code revision} to the newest revision that the backup no longer needs. */
+  private long unpinned(StoreId storeId, long revision) {
+    Position now = position;
+    long uploaded = now == null || !now.storeId.equals(storeId) ? 0 : now.revision;
+    return isSuspended ? revision : Math.min(revision, uploaded);
   }
 }

@@ -76,6 +76,16 @@ public interface CommitLog extends AutoCloseable {
   long trimBelow(long revision, LogRetention keep);
 
   /**
+   * Returns the {@link LogBounds#base} that the log would have after a trim by size alone, and
+   * changes nothing.
+   *
+   * @param isSealed whether {@link #seal} would precede the trim
+   */
+  default long baseAfterTrim(long revision, long keepBytes, boolean isSealed) {
+    return bounds().base();
+  }
+
+  /**
    * Continues the log in a new file, and never reuses the existing files. Returns the last revision
    * in the existing files. Once the log is trimmed up to that revision, no file contains an earlier
    * record. Throws {@code STORAGE_IO}.

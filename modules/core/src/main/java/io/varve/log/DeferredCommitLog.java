@@ -227,6 +227,11 @@ public final class DeferredCommitLog implements CommitLog {
   }
 
   @Override
+  public long baseAfterTrim(long revision, long keepBytes, boolean isSealed) {
+    return delegate.baseAfterTrim(revision, keepBytes, isSealed);
+  }
+
+  @Override
   public List<String> segments() {
     return delegate.segments();
   }

@@ -282,6 +282,11 @@ public final class RaftCommitLog implements CommitLog {
   }
 
   @Override
+  public long baseAfterTrim(long revision, long keepBytes, boolean isSealed) {
+    return local.baseAfterTrim(revision, keepBytes, isSealed);
+  }
+
+  @Override
   public List<String> segments() {
     return local.segments();
   }

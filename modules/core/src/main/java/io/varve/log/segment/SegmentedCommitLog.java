@@ -277,6 +277,21 @@ public final class SegmentedCommitLog implements CommitLog {
   }
 
   @Override
+  public synchronized long baseAfterTrim(long revision, long keepBytes, boolean isSealed) {
+    List<Segment> all = chain.all();
+    long base = all.getFirst().header().base();
+    long bytes = segmentBytes();
+    for (Segment oldest : isSealed ? all : all.subList(0, all.size() - 1)) {
+      if (bytes <= keepBytes || oldest.last() > revision) {
+        break;
+      }
+      base = oldest.last();
+      bytes -= oldest.end();
+    }
+    return base;
+  }
+
+  @Override
   public long seal() {
     Writing now = writing();
     try {

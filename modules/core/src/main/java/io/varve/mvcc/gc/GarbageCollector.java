@@ -107,7 +107,7 @@ public final class GarbageCollector {
         run.keys(),
         run.versions(),
         run.bytes(),
-        logTrimmer.trimmedBelow(),
+        logTrimmedBelow(request, work),
         new Revision(snapshots.highestSafePoint()),
         new Revision(pruner.position()),
         complete,
@@ -133,6 +133,16 @@ public final class GarbageCollector {
     }
     memTables.trim(step.safePoint().snapshots().oldestReader());
     return isRemoved;
+  }
+
+  /** Returns where the log begins after a prune, or would begin if it were no dry run. */
+  private Revision logTrimmedBelow(PruneRequest request, Work work) {
+    if (!request.dryRun() || request.log() != LogTrimPolicy.PRUNED) {
+      return logTrimmer.trimmedBelow();
+    }
+    boolean wouldSeal =
+        request.retention() != null && !logTrimmer.isTrimmedUpTo(work.orders().getFirst().cutoff());
+    return logTrimmer.predict(step.flushed().getAsLong(), work.logUpTo(), wouldSeal);
   }
 
   private boolean count(PruneRequest request, Work work, PruneRun run) {

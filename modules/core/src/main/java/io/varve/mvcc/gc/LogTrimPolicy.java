@@ -18,5 +18,8 @@ public enum LogTrimPolicy {
   PRUNED,
 
   /** Removes all flushed files. */
-  FLUSHED
+  FLUSHED,
+
+  /** Removes no file. */
+  NONE
 }

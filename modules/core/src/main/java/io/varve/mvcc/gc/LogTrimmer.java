@@ -23,8 +23,7 @@ public record LogTrimmer(
     StoreId storeId,
     @Nullable BackupPin backup) {
   void trim(LogTrimPolicy policy, long flushed, long oldEnough) {
-    // A hold keeps the log from the record of its revision on, up to the size in the settings.
-    long belowHolds = Math.min(flushed, lowestHoldFrom.applyAsLong(log.bounds().base()) - 1);
+    long belowHolds = belowHolds(flushed);
     switch (policy) {
       case BY_SETTINGS -> {
         trimBelow(Math.min(belowHolds, pins.lowest()), retention);
@@ -32,7 +31,26 @@ public record LogTrimmer(
       }
       case PRUNED -> trimBelow(Math.min(belowHolds, oldEnough), LogRetention.NOTHING);
       case FLUSHED -> trimBelow(flushed, LogRetention.NOTHING);
+      case NONE -> {}
     }
+  }
+
+  /**
+   * Returns what {@link #trimmedBelow} would be after a trim of {@link LogTrimPolicy#PRUNED}.
+   *
+   * @param isSealed whether the log would first be sealed and flushed
+   */
+  Revision predict(long flushed, long oldEnough, boolean isSealed) {
+    long revision = Math.min(belowHolds(isSealed ? log.bounds().last() : flushed), oldEnough);
+    return above(
+        backup == null
+            ? log.baseAfterTrim(revision, 0, isSealed)
+            : backup.baseAfterTrim(storeId, log, revision, isSealed));
+  }
+
+  /** A hold keeps the log from the record of its revision on, up to the size in the settings. */
+  private long belowHolds(long flushed) {
+    return Math.min(flushed, lowestHoldFrom.applyAsLong(log.bounds().base()) - 1);
   }
 
   private void trimBelow(long revision, LogRetention keep) {
@@ -49,7 +67,10 @@ public record LogTrimmer(
 
   /** The revision below which the log is trimmed; 0 if it never was. */
   Revision trimmedBelow() {
-    long base = log.bounds().base();
+    return above(log.bounds().base());
+  }
+
+  private static Revision above(long base) {
     return new Revision(base == 0 ? 0 : base + 1);
   }
 }

@@ -31,10 +31,12 @@ public record PruneRequest(
 
   /**
    * Returns a copy of this request for a key or a prefix. The range of all keys means the keys
-   * under the default rule.
+   * under the default rule. A prune of a key or a prefix leaves the log alone, because the log
+   * serves the watchers of all keys.
    */
   public PruneRequest withKeys(KeyRange named) {
-    return new PruneRequest(retention, named, dryRun, budget, log);
+    return new PruneRequest(
+        retention, named, dryRun, budget, named.equals(KeyRange.ALL) ? log : LogTrimPolicy.NONE);
   }
 
   /**
