@@ -1,18 +1,27 @@
 package io.varve.storage;
 
+import io.varve.model.capacity.HeapShare;
+
 /**
  * An iterator that adds up the sizes of the values that it moves to, and of the keys that it
  * returns. This total, and not the number of rows, determines how long a pass takes, because the
  * engine reads each value from the disk with its key, whether or not the caller asks for the value.
- * The total also bounds the heap of the keys that a caller collects. Closes the iterator that it
- * wraps. Used by one thread.
+ * The keys have a lower limit of their own, because a caller may collect them. Closes the iterator
+ * that it wraps. Used by one thread.
  */
 public final class MeteredIterator implements StorageIterator {
   /** Bytes of rows after which maintenance ends a step, so that a flush can run. */
   public static final long MAX_STEP_BYTES = 32 << 20;
 
+  /**
+   * Bytes that a step of maintenance may hold, as keys or as a batch to write. A batch is copied
+   * once in the heap, and twice into native memory.
+   */
+  public static final long MAX_HELD_BYTES = HeapShare.of(32, 16 << 20);
+
   private final StorageIterator rows;
   private long visitedBytes;
+  private long keyBytes;
   private boolean isKeyCounted;
 
   /** Wraps an iterator that was not moved yet. */
@@ -25,9 +34,14 @@ public final class MeteredIterator implements StorageIterator {
     return visitedBytes;
   }
 
-  /** Returns whether {@link #MAX_STEP_BYTES} were visited. */
+  /** Returns the bytes of the keys that the iterator has returned. */
+  public long keyBytes() {
+    return keyBytes;
+  }
+
+  /** Returns whether {@link #MAX_STEP_BYTES} were visited, or {@link #MAX_HELD_BYTES} of keys. */
   public boolean isStepFull() {
-    return visitedBytes >= MAX_STEP_BYTES;
+    return visitedBytes >= MAX_STEP_BYTES || keyBytes >= MAX_HELD_BYTES;
   }
 
   private void count() {
@@ -79,8 +93,11 @@ public final class MeteredIterator implements StorageIterator {
   @Override
   public byte[] key() {
     byte[] key = rows.key();
-    visitedBytes += isKeyCounted ? 0 : key.length;
-    isKeyCounted = true;
+    if (!isKeyCounted) {
+      visitedBytes += key.length;
+      keyBytes += key.length;
+      isKeyCounted = true;
+    }
     return key;
   }
 

@@ -29,6 +29,8 @@ final class ForwardCursor implements AutoCloseable {
   /** Bytes of the rows that the earlier cursors have visited. */
   private long earlierBytes;
 
+  private long earlierKeyBytes;
+
   ForwardCursor(StorageService storage, KeyRange range) {
     this.range = range;
     this.storage = storage;
@@ -59,7 +61,8 @@ final class ForwardCursor implements AutoCloseable {
 
   /** Returns whether the cursor has visited as many bytes as a step may. */
   boolean isStepFull() {
-    return earlierBytes + rows.visitedBytes() >= MeteredIterator.MAX_STEP_BYTES;
+    return earlierBytes + rows.visitedBytes() >= MeteredIterator.MAX_STEP_BYTES
+        || earlierKeyBytes + rows.keyBytes() >= MeteredIterator.MAX_HELD_BYTES;
   }
 
   private boolean reopenIfDue() {
@@ -67,6 +70,7 @@ final class ForwardCursor implements AutoCloseable {
       return false;
     }
     earlierBytes += rows.visitedBytes();
+    earlierKeyBytes += rows.keyBytes();
     rows.close();
     rows = open();
     return true;

@@ -87,7 +87,7 @@ final class PrunePlan {
 
   /** Returns whether the given number of keys, with the given total bytes, fills one step. */
   static boolean fillsStep(long keys, long keyBytes) {
-    return keys >= KEYS_PER_STEP || keyBytes >= MeteredIterator.MAX_STEP_BYTES;
+    return keys >= KEYS_PER_STEP || keyBytes >= MeteredIterator.MAX_HELD_BYTES;
   }
 
   /** Returns the heap that the removals and the held keys take. */

@@ -193,7 +193,7 @@ public final class ExpiryTable {
       long keyBytes = 0;
       for (; due.size() < limit && StoreMeta.hasPrefix(rows, PREFIX); rows.next()) {
         Expiry expiry = expiry(rows.key());
-        if (expiry.atMs() > upToMs || keyBytes >= MeteredIterator.MAX_STEP_BYTES) {
+        if (expiry.atMs() > upToMs || keyBytes >= MeteredIterator.MAX_HELD_BYTES) {
           break;
         }
         if (wanted.test(expiry)) {
@@ -286,7 +286,7 @@ public final class ExpiryTable {
   }
 
   private static boolean isFull(StorageBatch rows) {
-    return rows.mutations().size() >= STEP_ROWS || rows.bytes() >= MeteredIterator.MAX_STEP_BYTES;
+    return rows.mutations().size() >= STEP_ROWS || rows.bytes() >= MeteredIterator.MAX_HELD_BYTES;
   }
 
   private void delete(StorageBatch rows, byte[] row) {

@@ -455,7 +455,9 @@ public final class IdempotencyTable {
     try (var rows = new MeteredIterator(storage.iterate(ColumnFamily.META, ROW_PREFIX))) {
       StorageBatch changed = new StorageBatch();
       rows.seek(from);
-      for (int read = 0; isInStep(rows, read); read++, rows.next()) {
+      for (int read = 0;
+          isInStep(rows, read) && changed.bytes() < MeteredIterator.MAX_HELD_BYTES;
+          read++, rows.next()) {
         CommittedIdempotencyRecord stored = decode(rows);
         IdempotencyId id = stored.record().id();
         byte[] content = redaction.apply(stored.record().content());

@@ -29,7 +29,7 @@ final class CommitSweepTest {
   @Test
   void resume_longKeysEndAStepByTheirBytes() {
     int keyBytes = 64 << 10;
-    int keys = STEP_BYTES / keyBytes + 10;
+    int keys = (int) MeteredIterator.MAX_HELD_BYTES / keyBytes + 10;
 
     assertThat(stepsOfAPass(keys, keyBytes, 1)).isEqualTo(stepsOfAPass(keys, 1, 1) + 1);
   }

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 /** The rows of the change index and the steps of prune must be bounded by the bytes of keys. */
 final class LongKeysTest {
   private static final int KEY_BYTES = 64 << 10;
-  private static final int KEYS_PER_STEP = (int) (MeteredIterator.MAX_STEP_BYTES / KEY_BYTES);
+  private static final int KEYS_PER_STEP = (int) (MeteredIterator.MAX_HELD_BYTES / KEY_BYTES);
   private static final int KEYS = KEYS_PER_STEP + 10;
   private static final long NEWEST = 1_000;
   private static final PruneRule RULE = new PruneRule(1, new Cutoff(NEWEST, 0));
@@ -204,7 +204,8 @@ final class LongKeysTest {
 
   @Test
   void deleteOrphans_stepIsBoundedInBytes() {
-    for (int i = 0; i < KEYS; i++) { // as version 0.4.0 wrote them
+    long rows = MeteredIterator.MAX_STEP_BYTES / KEY_BYTES + 10;
+    for (int i = 0; i < rows; i++) { // as version 0.4.0 wrote them
       storage.write(
           new StorageBatch()
               .put(ColumnFamily.META, PendingFlush.key(0, NEWEST, i), new byte[KEY_BYTES]));
