@@ -1,6 +1,8 @@
 package io.varve.backpressure;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.log.Write;
+import io.varve.log.WriteSet;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.history.RangeMap;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -60,6 +63,7 @@ public final class FolderShares {
   private record Measured(
       Set<KeyRange> granted,
       RangeMap<KeyRange> grantByKey,
+      Predicate<Key> isLive,
       ToLongFunction<KeyRange> flushed,
       Map<KeyRange, Long> unflushed,
       long totalBytes) {
@@ -86,8 +90,12 @@ public final class FolderShares {
    *
    * @param flushed returns the bytes of a range on the disk
    * @param unflushed passes the key and the bytes of each unflushed write to its argument
+   * @param isLive tells whether a key exists
    */
-  public void measure(ToLongFunction<KeyRange> flushed, Consumer<ObjLongConsumer<Key>> unflushed) {
+  public void measure(
+      ToLongFunction<KeyRange> flushed,
+      Consumer<ObjLongConsumer<Key>> unflushed,
+      Predicate<Key> isLive) {
     Set<KeyRange> granted = grants.get();
     Measured last = measured;
     RangeMap<KeyRange> byKey =
@@ -101,7 +109,7 @@ public final class FolderShares {
           recent.merge(isKept ? folder : KeyRange.ALL, bytes, Long::sum);
         });
     long total = flushed.applyAsLong(KeyRange.ALL) + recent.values().stream().reduce(0L, Long::sum);
-    Measured now = new Measured(granted, byKey, flushed, recent, total);
+    Measured now = new Measured(granted, byKey, isLive, flushed, recent, total);
     synchronized (this) {
       sizes.forEach(
           (folder, size) -> {
@@ -118,18 +126,27 @@ public final class FolderShares {
     sizes.clear();
   }
 
+  /** Returns the bytes of those writes whose keys exist, or of all if that is unknown. */
+  long bytesOfLiveKeys(WriteSet writes) {
+    Measured now = measured;
+    return writes.writes().stream()
+        .filter(write -> now == null || now.isLive.test(write.key()))
+        .mapToLong(Write::bytes)
+        .sum();
+  }
+
   /**
    * Charges a commit to the folders of the keys and queues that it adds to. Returns false, and
    * charges nothing, if the commit exceeds the share of one of these folders.
    *
    * @param leftBytes the space that is left for all folders
-   * @param finishesJob whether the commit also finishes a job. It may then take half of the space
-   *     in any folder, because a full queue would otherwise never empty
+   * @param isCleanup whether the commit finishes a job, or only deletes. It may then take half of
+   *     the space in any folder, because a full folder would otherwise never empty
    */
-  synchronized boolean tryTake(Stream<Key> keys, long bytes, long leftBytes, boolean finishesJob) {
+  synchronized boolean tryTake(Stream<Key> keys, long bytes, long leftBytes, boolean isCleanup) {
     Measured now = measured;
     if (now == null) {
-      return finishesJob;
+      return isCleanup;
     }
     List<Size> charged = new ArrayList<>();
     for (KeyRange folder : keys.map(key -> folderOf(key, now.grantByKey)).distinct().toList()) {
@@ -140,13 +157,13 @@ public final class FolderShares {
       }
       Size size = sizes.computeIfAbsent(folder, _ -> new Size(now.bytesOf(folder)));
       double ofOthers = 1 - (double) size.bytes / Math.max(1, now.totalBytes);
-      if (size.growth() + bytes > leftBytes * (finishesJob ? 1 : ofOthers / 2)) {
+      if (size.growth() + bytes > leftBytes * (isCleanup ? 1 : ofOthers / 2)) {
         return false;
       }
       charged.add(size);
     }
     long growth = sizes.values().stream().mapToLong(Size::growth).sum();
-    if (!charged.isEmpty() && !finishesJob && growth + bytes > MAX_TOTAL_GROWTH * leftBytes) {
+    if (!charged.isEmpty() && !isCleanup && growth + bytes > MAX_TOTAL_GROWTH * leftBytes) {
       return false;
     }
     charged.forEach(size -> size.bytes += bytes);

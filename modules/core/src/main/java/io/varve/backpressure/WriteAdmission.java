@@ -36,6 +36,9 @@ public final class WriteAdmission {
    */
   private static final long COMMIT_OVERHEAD_BYTES = 512;
 
+  /** Deletes of this many bytes of keys are admitted whether the keys exist or not. */
+  private static final long UNCHECKED_DELETE_BYTES = 1024;
+
   private final WriteThrottle throttle = new WriteThrottle(WriteAdmission::sleepNanos);
   private final FolderShares shares = new FolderShares();
 
@@ -244,10 +247,8 @@ public final class WriteAdmission {
         yield now.isUnbounded() || now.tryReserve(writes.bytes() + coordination.addedBytes);
       }
       case DELETES -> {
-        boolean onlyDeletes =
-            coordination.addedBytes == 0
-                && writes.writes().stream().allMatch(write -> write.value() == null);
-        boolean fits = onlyDeletes || tryTakeFromReserve(writes, coordination, now);
+        boolean fits =
+            freesSpace(writes, coordination) || tryTakeFromReserve(writes, coordination, now);
         if (!fits && period == now) { // the shares may belong to the next policy already
           throw policy.refusal().get();
         }
@@ -257,13 +258,29 @@ public final class WriteAdmission {
     };
   }
 
+  private static boolean onlyDeletes(WriteSet writes, Coordination coordination) {
+    return coordination.addedBytes == 0
+        && writes.writes().stream().allMatch(write -> write.value() == null);
+  }
+
+  /** The delete of a missing key only adds a tombstone, so a flood of such deletes fills a disk. */
+  private boolean freesSpace(WriteSet writes, Coordination coordination) {
+    return onlyDeletes(writes, coordination)
+        && (writes.bytes() <= UNCHECKED_DELETE_BYTES
+            || 2 * shares.bytesOfLiveKeys(writes) >= writes.bytes());
+  }
+
   private boolean tryTakeFromReserve(WriteSet writes, Coordination coordination, Period now) {
     long bytes = writes.bytes() + coordination.addedBytes + COMMIT_OVERHEAD_BYTES;
+    boolean onlyDeletes = onlyDeletes(writes, coordination);
     Stream<Key> growing =
         Stream.concat(
-            writes.writes().stream().filter(write -> write.value() != null).map(Write::key),
+            writes.writes().stream()
+                .filter(write -> onlyDeletes || write.value() != null)
+                .map(Write::key),
             coordination.queues.stream());
-    return shares.tryTake(growing, bytes, now.leftBytes(), coordination.mayUseReserve)
+    return shares.tryTake(
+            growing, bytes, now.leftBytes(), coordination.mayUseReserve || onlyDeletes)
         && now.tryTakeFromReserve(bytes);
   }
 }

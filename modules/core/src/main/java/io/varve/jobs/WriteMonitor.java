@@ -146,7 +146,7 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
   private boolean measureFolders() {
     try {
       var stored = new StoredBytes(sessions.store());
-      admission.shares().measure(stored::flushed, stored::forEachUnflushed);
+      admission.shares().measure(stored::flushed, stored::forEachUnflushed, stored::isLive);
       return true;
     } catch (StoreException _) {
       return false; // a store that cannot be read takes no writes either

@@ -46,7 +46,10 @@ final class FolderSharesTest {
       String name, int bytes, WriteSet writes, WriteAdmission.Coordination jobs) {
     admission
         .shares()
-        .measure(range -> bytesIn(flushed, range), each -> unflushed.forEach(each::accept));
+        .measure(
+            range -> bytesIn(flushed, range),
+            each -> unflushed.forEach(each::accept),
+            flushed::containsKey);
     admission.setPolicy(
         new WriteAdmission.Policy(
             WriteAdmission.Admitted.DELETES, () -> LimitErrors.storeFull(9, 9, 8), 0),
@@ -96,6 +99,26 @@ final class FolderSharesTest {
     assertThat(put("b/key", MB)).isTrue();
     assertThat(enqueue("b/queue", MB)).isTrue();
     assertThat(put("flat", 1)).isTrue();
+  }
+
+  @Test
+  void deletesOfMissingKeys_leaveHalfTheSpace_andDeletesOfLiveKeysAreNeverRefused() {
+    String live = "a/" + "x".repeat(4_000);
+    store(live, 100);
+    for (int i = 0; i < 3_000; i++) {
+      var _ = delete(live + i);
+    }
+
+    assertThat(leftBytes()).isBetween(49L * MB / 10, 51L * MB / 10);
+    store("b/rest", 10);
+    assertThat(delete(live + "missing")).isFalse();
+    assertThat(delete(live)).isTrue();
+    assertThat(delete("a/short-and-missing")).isTrue();
+  }
+
+  private boolean delete(String key) {
+    WriteSet deletion = WriteSet.of(List.of(new Write(Key.of(key), null)));
+    return admits("a/tombstones", key.length(), deletion, WriteAdmission.Coordination.NONE);
   }
 
   @Test

@@ -6,16 +6,19 @@ import io.varve.memtable.MemTable;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.schema.CoordinationTable;
 import java.util.Arrays;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Tells how much space the keys, the history and the jobs of a range take on the disk, without
- * reading a row. Thread-safe.
+ * Tells how much space the keys, the history and the jobs of a range take on the disk. Thread-safe.
  */
 public record StoredBytes(MvccStore store) {
-  /** Estimates the bytes in SST files, including removed rows that wait for a compaction. */
+  /**
+   * Estimates the bytes in SST files from their indexes, including removed rows that wait for a
+   * compaction.
+   */
   public long flushed(KeyRange range) {
     return Arrays.stream(UsageTable.values())
         .mapToLong(
@@ -30,6 +33,13 @@ public record StoredBytes(MvccStore store) {
   public void forEachUnflushed(ObjLongConsumer<Key> action) {
     for (MemTable memTable : store.commits().memTables().view().unflushed()) {
       memTable.forEachRecord(logged -> forEachWrite(logged, action));
+    }
+  }
+
+  /** Whether a key has a value, even an expired one, whose space a delete would free. */
+  public boolean isLive(Key key) {
+    try (Snapshot stored = store.snapshot()) {
+      return stored.head(key) != null;
     }
   }
 
