@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.log.LogIdentity;
+import io.varve.log.file.DiskLogDirectory;
 import io.varve.log.file.LogDirectory;
 import io.varve.log.file.LogFiles;
 import io.varve.model.Revision;
@@ -105,11 +106,13 @@ final class LogFamilyMigrationTest {
         new LogDirectory() {
           @Override
           public LogFiles open(LogIdentity identity) throws IOException {
-            throw new IOException("No space left on device");
+            return new DiskLogDirectory(store.resolve("log")).open(identity);
           }
 
           @Override
-          public void delete(String name) {}
+          public void delete(String name) throws IOException {
+            throw new IOException("No space left on device");
+          }
         };
     MvccSettings settings = MvccSettings.defaults(store).with(new CommitLogOptions(full, 1 << 20));
 

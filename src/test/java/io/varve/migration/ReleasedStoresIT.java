@@ -7,11 +7,15 @@ import io.varve.VarveApplication;
 import io.varve.clock.StoreClock;
 import io.varve.migration.RecordedResponses.Lasts;
 import io.varve.model.Key;
+import io.varve.mvcc.MvccListener;
+import io.varve.mvcc.MvccSettings;
+import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.schema.TableState;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.store.StoreManager;
+import io.varve.store.StoreOpener;
 import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import java.io.IOException;
@@ -19,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,6 +38,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * What each release has stored gives the responses that the release gave. The server has its
@@ -109,6 +115,24 @@ final class ReleasedStoresIT {
     Path checkpoint = only(directory.resolve("checkpoints"));
 
     assertRestores(release, "checkpoint", directory, String.valueOf(checkpoint.getFileName()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("all")
+  void checkpoint_isReadInPlace(String release) throws IOException {
+    Path checkpoint = only(data(release, "checkpoint").resolve("checkpoints"));
+    JsonNode manifest = JsonMapper.shared().readTree(checkpoint.resolve("manifest.json"));
+    var opener =
+        new StoreOpener(
+            RocksDbSettings.defaults(checkpoint.resolve("db")),
+            MvccSettings.defaults(checkpoint),
+            InstantSource.fixed(recorded(release, "checkpoint").time()));
+
+    try (MvccStore store = opener.open(MvccListener.NONE, null)) {
+      assertThat(store.visible().value()).isEqualTo(manifest.get("revision").asLong());
+      assertThat(store.digest(store.visible(), () -> {}).sha256())
+          .isEqualTo(manifest.get("contentSha256").asString());
+    }
   }
 
   @ParameterizedTest
