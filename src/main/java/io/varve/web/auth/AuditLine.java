@@ -58,8 +58,8 @@ record AuditLine(
         @Nullable Map<String, String> parameters,
     @Schema(
             description =
-                "The number of refusals that this line summarizes. Present only if a"
-                    + " caller or an address had more than 100 refusals in a minute.",
+                "The number of calls that this line summarizes. Present only if a"
+                    + " caller or an address had more than 100 refusals or changes in a minute.",
             example = "4200")
         @Nullable Long count,
     @Schema(
@@ -90,11 +90,6 @@ record AuditLine(
         null,
         change.kind().name().toLowerCase(Locale.ROOT),
         CallerController.EntryJson.of(change.entry()));
-  }
-
-  /** Returns the caller's name, or the client's address if the request has no caller. */
-  String source() {
-    return who == null ? String.valueOf(from) : who;
   }
 
   AuditLine withCount(long refusals) {

@@ -24,13 +24,12 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,8 +67,12 @@ public final class AuditLog implements ApiFilter {
   private final JsonMapper json;
   private final RefusalLimit ofStrangers = new RefusalLimit();
   private final RefusalLimit ofCallers = new RefusalLimit();
+  private final RefusalLimit ofWriters = new RefusalLimit();
   private final InstantSource clock;
-  private final Deque<AuditLine> recent = new ArrayDeque<>();
+  private final Deque<Recent> recent = new ArrayDeque<>();
+
+  /** A line with its source: the id of a caller, or a word for the lines of the server. */
+  private record Recent(String source, AuditLine line) {}
 
   AuditLog(JsonMapper json, StoreClock clock) {
     this.json = json;
@@ -133,7 +136,7 @@ public final class AuditLog implements ApiFilter {
             null,
             isRefused ? reason(request.refusal(), caller, code) : null,
             null);
-    submit(line);
+    submit(caller, line);
   }
 
   /**
@@ -154,6 +157,7 @@ public final class AuditLog implements ApiFilter {
       @Nullable String refusal) {
     Caller.Denial denial = caller == null ? null : caller.denial();
     submit(
+        caller,
         new AuditLine(
             caller == null || denial != null ? "refused" : "admin",
             clock.instant(),
@@ -176,7 +180,7 @@ public final class AuditLog implements ApiFilter {
   /** Logs a token or a grant that has taken effect or has ended. */
   @EventListener
   void logChange(AccessChange change) {
-    write(AuditLine.of(change, clock.instant()));
+    write("settings", AuditLine.of(change, clock.instant()));
   }
 
   private static @Nullable String reason(
@@ -216,19 +220,29 @@ public final class AuditLog implements ApiFilter {
     return all.isEmpty() ? null : all;
   }
 
-  private void submit(AuditLine line) {
-    RefusalLimit limit = line.who() == null ? ofStrangers : ofCallers;
-    if (!line.audit().equals("refused") || limit.admits(line)) {
-      write(line);
+  /** Counts by the id of the caller, because a person may choose the name in a line. */
+  private void submit(@Nullable Caller caller, AuditLine line) {
+    String id = caller == null ? "" : caller.principal().id();
+    boolean isAdmitted;
+    if (caller == null) {
+      isAdmitted = ofStrangers.admits(String.valueOf(line.from()), line);
+    } else if (line.audit().equals("refused")) {
+      isAdmitted = ofCallers.admits(id, line);
+    } else {
+      isAdmitted = caller.adminAction() != Action.WRITE || ofWriters.admits(id, line);
+    }
+    if (isAdmitted) {
+      write(caller == null || !id.isEmpty() ? id : caller.name(), line);
     }
   }
 
-  /** Writes one line for each source whose refusals have exceeded their limit. */
+  /** Writes one line for each source whose refusals or changes have exceeded their limit. */
   @Scheduled(fixedDelay = 1, initialDelay = 1, timeUnit = TimeUnit.MINUTES)
   @EventListener(ContextClosedEvent.class)
   void summarizeRefusals() {
-    ofStrangers.endInterval().forEach(this::write);
-    ofCallers.endInterval().forEach(this::write);
+    Stream.of(ofStrangers, ofCallers, ofWriters)
+        .flatMap(limit -> limit.endInterval().stream())
+        .forEach(line -> write("summary", line));
   }
 
   private static @Nullable BoundsJson keys(Caller.@Nullable Denial denial) {
@@ -237,10 +251,10 @@ public final class AuditLog implements ApiFilter {
         : BoundsJson.of(denial.range());
   }
 
-  private void write(AuditLine line) {
+  private void write(String source, AuditLine line) {
     log.info(json.writeValueAsString(line));
     synchronized (recent) {
-      recent.addFirst(line);
+      recent.addFirst(new Recent(source, line));
       if (recent.size() > RECENT_LINES) {
         dropOldestOfBusiestCaller();
       }
@@ -252,12 +266,11 @@ public final class AuditLog implements ApiFilter {
    * other callers. All unauthenticated clients count as one caller.
    */
   private void dropOldestOfBusiestCaller() {
-    Function<AuditLine, String> callerOf = line -> Objects.requireNonNullElse(line.who(), "");
     Map<String, Long> counts =
-        recent.stream().collect(Collectors.groupingBy(callerOf, Collectors.counting()));
+        recent.stream().collect(Collectors.groupingBy(Recent::source, Collectors.counting()));
     long most = Collections.max(counts.values());
     recent.reversed().stream()
-        .filter(line -> counts.getOrDefault(callerOf.apply(line), 0L) == most)
+        .filter(line -> counts.getOrDefault(line.source, 0L) == most)
         .findFirst()
         .ifPresent(recent::removeLastOccurrence);
   }
@@ -265,7 +278,7 @@ public final class AuditLog implements ApiFilter {
   /** The last lines since the start, the newest first. */
   List<AuditLine> recent() {
     synchronized (recent) {
-      return List.copyOf(recent);
+      return recent.stream().map(Recent::line).toList();
     }
   }
 

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Limits the audit lines for refusals in an interval, so that no client can fill the log or make
- * the log drop its older files. Thread-safe.
+ * Limits the audit lines of one kind, such as refusals, in an interval, so that no client can fill
+ * the log or make the log drop its older files. Thread-safe.
  */
 final class RefusalLimit {
   private static final int LINES_PER_SOURCE = 100;
@@ -20,9 +20,12 @@ final class RefusalLimit {
 
   private record Refusals(long count, AuditLine last) {}
 
-  /** Counts a refusal, and returns whether it gets a line of its own. */
-  synchronized boolean admits(AuditLine line) {
-    String source = line.source();
+  /**
+   * Counts a line, and returns whether it is written. {@code origin} is a caller's id or an
+   * address.
+   */
+  synchronized boolean admits(String origin, AuditLine line) {
+    String source = origin;
     if (bySource.size() >= MAX_SOURCES && !bySource.containsKey(source)) {
       source = "";
     }

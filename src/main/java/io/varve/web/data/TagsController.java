@@ -79,7 +79,7 @@ final class TagsController {
     var name = new TagName(TxnRequest.required("name", body.name()));
     KeyRange range =
         new RangeJson(TxnRequest.required("prefix", body.prefix()), null, null).toRange("body");
-    request.caller().requireAudited(Action.WRITE, range);
+    request.caller().require(Action.WRITE, range);
     transactions.limits().check(range);
     request.caller().audit("name", name);
     request.caller().audit("prefix", Objects.toString(range.start(), ""));
@@ -87,6 +87,7 @@ final class TagsController {
         Objects.requireNonNullElse(
             RevertJson.stateOf(body.revision(), body.tag(), body.at(), range), ReadPoint.STORED);
     Attribution attribution = request.attribution();
+    String callerId = request.caller().principal().id();
     Function<ReadView, Tags.Result> set =
         view -> {
           var _ = view.count(range, 1); // a time can be refused where its revision is held
@@ -98,9 +99,13 @@ final class TagsController {
                       range.start(),
                       view.readRevision(),
                       attribution,
+                      callerId,
                       Boolean.TRUE.equals(body.move())));
         };
     Tags.Result result = bulkheads.scan(() -> pools.work(() -> transactions.read(state, set)));
+    if (result.isChanged()) {
+      request.caller().auditChange();
+    }
     request.caller().audit("revision", result.tag().revision());
     if (result.movedFrom() != null) {
       request.caller().audit("movedFrom", result.movedFrom());
@@ -156,8 +161,9 @@ final class TagsController {
   TagJson deleteTag(ApiRequest request) {
     var name = new TagName(TxnRequest.required("name", request.query().text("name")));
     KeyRange range = request.query().range();
-    request.caller().requireAudited(Action.WRITE, range);
+    request.caller().require(Action.WRITE, range);
     Hold deleted = transactions.tags().delete(name, range);
+    request.caller().auditChange();
     request.caller().audit("revision", deleted.revision());
     return TagJson.of(deleted, KeyRanges.ALL);
   }

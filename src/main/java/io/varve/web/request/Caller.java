@@ -100,10 +100,11 @@ public final class Caller {
     }
   }
 
-  /** Requires like {@link #require(Action, KeyRange)}, for a call that the audit log records. */
-  public void requireAudited(Action action, KeyRange range) {
-    adminAction = action;
-    require(action, range);
+  /**
+   * Has the audit log record this call of a writer, which has changed a tag or taken back a job.
+   */
+  public void auditChange() {
+    adminAction = Action.WRITE;
   }
 
   /** Adds a fact to the parameters in the audit log. */

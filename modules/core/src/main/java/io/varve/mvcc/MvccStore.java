@@ -76,7 +76,7 @@ public final class MvccStore implements AutoCloseable {
     this.shutdown = new StoreShutdown(parts);
     this.keyCounter = new KeyCounter(snapshots);
     this.eraser = new Eraser(this, parts);
-    this.tags = new Tags(this, parts::allMembersKnowQueuesAndTags);
+    this.tags = new Tags(this, parts::allMembersKnowQueuesAndTags, parts::allMembersKnowTagCallers);
   }
 
   // Reading.

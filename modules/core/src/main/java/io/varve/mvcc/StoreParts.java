@@ -276,6 +276,11 @@ final class StoreParts {
     return ceiling -> meta.writeCeiling(new StoreMeta.Ceiling(ceiling, visibleEarly));
   }
 
+  boolean allMembersKnowTagCallers() {
+    LogReplication cluster = settings.logs().replication();
+    return cluster == null || cluster.allMembersRead(StoreFormat.TAG_CALLERS);
+  }
+
   /**
    * A member may be absent if the format of this store shows that the cluster has left 0.4.0
    * behind.

@@ -43,6 +43,7 @@ public final class Tags {
 
   private final MvccStore store;
   private final BooleanSupplier allMembersKnowTags;
+  private final BooleanSupplier allMembersKnowCallers;
 
   /** Held while a tag changes, and while an erasure finds the tags that it affects. */
   private final ReentrantLock changing = new ReentrantLock();
@@ -53,6 +54,7 @@ public final class Tags {
    * @param prefix the keys to tag; null for all keys
    * @param revision the state to tag
    * @param attribution the owner and the message, or null
+   * @param callerId the caller whose share the tag uses; empty without authentication
    * @param mayMove whether the tag may already name another state
    */
   public record Request(
@@ -60,18 +62,39 @@ public final class Tags {
       @Nullable Key prefix,
       Revision revision,
       @Nullable Attribution attribution,
+      String callerId,
       boolean mayMove) {
+    /** A request of a caller whose id is its author. */
+    public Request(
+        TagName name,
+        @Nullable Key prefix,
+        Revision revision,
+        @Nullable Attribution attribution,
+        boolean mayMove) {
+      this(
+          name,
+          prefix,
+          revision,
+          attribution,
+          Objects.requireNonNullElse(Attribution.authorOf(attribution), ""),
+          mayMove);
+    }
+
     public KeyRange range() {
       return prefix == null ? KeyRange.ALL : KeyRange.prefix(prefix);
     }
   }
 
-  /** A tag that was set, with the revision that it named before, or null if it has not moved. */
-  public record Result(Hold tag, @Nullable Revision movedFrom) {}
+  /**
+   * A tag that was set, with the revision that it named before, or null if it has not moved. {@code
+   * isChanged} is false if the tag has already named the state.
+   */
+  public record Result(Hold tag, @Nullable Revision movedFrom, boolean isChanged) {}
 
-  Tags(MvccStore store, BooleanSupplier allMembersKnowTags) {
+  Tags(MvccStore store, BooleanSupplier allMembersKnowTags, BooleanSupplier allMembersKnowCallers) {
     this.store = store;
     this.allMembersKnowTags = allMembersKnowTags;
+    this.allMembersKnowCallers = allMembersKnowCallers;
   }
 
   /**
@@ -87,8 +110,10 @@ public final class Tags {
     }
     try (Snapshot state = store.snapshotEvenIfPruned(request.revision())) {
       String owner = Objects.requireNonNullElse(Attribution.authorOf(request.attribution()), "");
+      String storedId = allMembersKnowCallers.getAsBoolean() ? request.callerId() : owner;
       var tag =
-          new Hold.Tag(request.name(), request.prefix(), owner, bytesOf(state, request.range()));
+          new Hold.Tag(
+              request.name(), request.prefix(), owner, storedId, bytesOf(state, request.range()));
       var hold =
           new Hold(
               idOf(request),
@@ -98,11 +123,11 @@ public final class Tags {
               Instant.ofEpochMilli(store.clock().millis()),
               Hold.NEVER,
               tag);
-      return betweenChanges(() -> set(hold, state, request.mayMove()));
+      return betweenChanges(() -> set(hold, state, request));
     }
   }
 
-  private Result set(Hold wanted, Snapshot state, boolean mayMove) {
+  private Result set(Hold wanted, Snapshot state, Request request) {
     Hold before =
         store.holds().all().stream()
             .filter(hold -> hold.id().equals(wanted.id()))
@@ -112,18 +137,18 @@ public final class Tags {
         before == null || (before.isTag() && before.range().equals(wanted.range())),
         "hold ids must be unique");
     if (before != null && isSameState(before, state)) {
-      return new Result(before, null);
-    } else if (before != null && !mayMove) {
+      return new Result(before, null, false);
+    } else if (before != null && !request.mayMove()) {
       throw StoreErrors.of(
           ErrorCode.PRECONDITION_FAILED,
           "The tag %s already names revision %s. To move it, add --move (move=true)."
               .formatted(tagOf(before).name(), before.revision()));
     }
     requireNoPendingErasure(wanted);
-    requireShare(wanted, _ -> 1, MAX_TAGS, "tags");
-    requireShare(wanted, Hold.Tag::bytes, maxBytes(), "tagged bytes");
+    requireShare(wanted, request.callerId(), _ -> 1, MAX_TAGS, "tags");
+    requireShare(wanted, request.callerId(), Hold.Tag::bytes, maxBytes(), "tagged bytes");
     store.holds().replace(List.of(wanted));
-    return new Result(wanted, before == null ? null : before.revision());
+    return new Result(wanted, before == null ? null : before.revision(), true);
   }
 
   private static boolean isSameState(Hold tag, Snapshot state) {
@@ -171,26 +196,37 @@ public final class Tags {
     }
   }
 
-  /** An owner may take half of what the other owners leave. */
-  private void requireShare(Hold wanted, ToLongFunction<Hold.Tag> size, long limit, String unit) {
+  /** A caller may take half of what the other callers leave. */
+  private void requireShare(
+      Hold wanted, String callerId, ToLongFunction<Hold.Tag> size, long limit, String unit) {
     String owner = tagOf(wanted).owner();
     long own = size.applyAsLong(tagOf(wanted));
     long left = limit;
     for (Hold other : list()) {
       long used = other.id().equals(wanted.id()) ? 0 : size.applyAsLong(tagOf(other));
-      if (tagOf(other).owner().equals(owner)) {
+      if (isOf(tagOf(other), callerId, owner)) {
         own += used;
       } else {
         left -= used;
       }
     }
-    long share = Math.max(0, owner.isEmpty() ? left : left / 2);
+    long share = Math.max(0, callerId.isEmpty() ? left : left / 2);
     if (own > share) {
       throw StoreErrors.of(
           ErrorCode.PRECONDITION_FAILED,
           "You would have at least %s %s, and your share is %s. Delete old tags, or tag a smaller prefix."
               .formatted(own, unit, share));
     }
+  }
+
+  /**
+   * Whether a tag uses the share of a caller. A tag has no id of its caller if it was set before
+   * all members read format 11. Its owner may then be that id with a name that the caller chose.
+   */
+  private static boolean isOf(Hold.Tag tag, String callerId, String author) {
+    return tag.callerId().equals(callerId)
+        || (!tag.hasCallerId()
+            && (tag.owner().equals(author) || tag.owner().startsWith(callerId + " (")));
   }
 
   /**

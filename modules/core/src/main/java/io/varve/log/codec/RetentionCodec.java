@@ -142,6 +142,9 @@ public final class RetentionCodec {
     }
     Hold.Tag tag = hold.tag();
     if (tag != null) {
+      if (tag.hasCallerId()) {
+        out.text("").text(tag.callerId()); // no name is empty
+      }
       out.text(tag.name().text()).key(tag.prefix()).text(tag.owner()).number(tag.bytes());
     }
     return out.toBytes();
@@ -152,7 +155,15 @@ public final class RetentionCodec {
     return FieldReader.read(
         "a tag",
         bytes,
-        in -> new Hold.Tag(new TagName(in.text()), in.key(), in.text(), in.number()));
+        in -> {
+          String first = in.text();
+          String callerId = first.isEmpty() ? in.text() : null;
+          var name = new TagName(callerId == null ? first : in.text());
+          Key prefix = in.key();
+          String owner = in.text();
+          return new Hold.Tag(
+              name, prefix, owner, callerId == null ? owner : callerId, in.number());
+        });
   }
 
   /** Reads the keys of a partial hold at the position of {@code bytes}. */

@@ -34,11 +34,17 @@ public record Hold(
    *
    * @param prefix the keys to which the name belongs; null for all keys
    * @param owner the principal that set the tag; empty without authentication
+   * @param callerId the caller whose share the tag uses; equal to the owner if no id is stored
    * @param bytes the size of the keys and values of the tagged state
    */
-  public record Tag(TagName name, @Nullable Key prefix, String owner, long bytes) {
+  public record Tag(TagName name, @Nullable Key prefix, String owner, String callerId, long bytes) {
     public KeyRange range() {
       return prefix == null ? KeyRange.ALL : KeyRange.prefix(prefix);
+    }
+
+    /** Whether the id of the caller must be stored, because the owner is another text. */
+    public boolean hasCallerId() {
+      return !callerId.equals(owner);
     }
   }
 

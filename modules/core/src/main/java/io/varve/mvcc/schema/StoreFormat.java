@@ -106,8 +106,9 @@ public final class StoreFormat {
   }
 
   private void raiseFor(Hold hold) {
-    if (hold.isTag()) {
-      raiseTo(COORDINATION);
+    Hold.Tag tag = hold.tag();
+    if (tag != null) {
+      raiseTo(tag.hasCallerId() ? TAG_CALLERS : COORDINATION);
     } else if (hold.isPartial()) {
       raiseForHistory();
     }
