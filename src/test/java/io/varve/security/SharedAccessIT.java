@@ -3,6 +3,9 @@ package io.varve.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.VarveApplication;
 import io.varve.backup.encryption.Keyset;
@@ -40,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import tools.jackson.databind.JsonNode;
@@ -306,6 +310,67 @@ final class SharedAccessIT {
       assertThat(status(caller.equals("pay") ? memberOf("pay") : caller)).isEqualTo(status);
       assertThat(status("root")).isEqualTo(200);
     }
+  }
+
+  private Api.Response post(String token, String path, String json) {
+    return new Api(port)
+        .send(
+            "POST",
+            path,
+            json.replace('\'', '"'),
+            "Authorization",
+            "Bearer " + token,
+            "Content-Type",
+            "application/json");
+  }
+
+  @Test
+  void jobsOfARevokedCaller_canBeTakenBack() throws IOException {
+    write(SETTINGS.replace("roles: [reader]", "roles: [writer]"));
+    String first = succeed("root", "queue", "add", "jobs", "a").replace("id: ", "").strip();
+    succeed("root", "queue", "add", "jobs", "b", "c");
+    String claim = "{'queue':'jobs','limit':3,'lease':'P365D'}";
+    await().until(() -> post("leaver", "/v1/queues/claim", claim).status() == 200);
+    write(SETTINGS.replace("leaver:", "# leaver:"));
+    await().until(() -> status("leaver") == 401);
+
+    assertThat(succeed("root", "queue", "take-back", "jobs", first)).isEqualTo("takenBack: 1\n");
+    assertThat(run("root", "queue", "take-back", "jobs", first).code()).isEqualTo(1);
+    assertThat(run("root", "queue", "take-back", "jobs", "--caller=leaver").err())
+        .contains("such as token:mailer");
+    assertThat(succeed("root", "queue", "take-back", "jobs", "--caller=token:leaver"))
+        .isEqualTo("takenBack: 2\n");
+
+    assertThat(audit().toString()).contains("\"caller\":\"token:leaver\"");
+    assertThat(post("root", "/v1/queues/claim", claim).json().path("jobs")).hasSize(3);
+  }
+
+  @Test
+  void auditLog_hasOnlyChangesOfTags_andLimitsThemByTheIdOfTheCaller() {
+    var lines = new ListAppender<ILoggingEvent>();
+    var logger = (Logger) LoggerFactory.getLogger("varve.audit");
+    lines.start();
+    logger.addAppender(lines);
+    try {
+      for (int i = 0; i < 210; i++) {
+        String token =
+            issuer.sign(
+                issuer.claims("18").claim("groups", "pay").claim("name", "name " + i % 5).build());
+        String tag = "{'name':'t%s','prefix':'shared/a/'}".formatted(i < 3 ? 0 : i);
+        assertThat(post(token, "/v1/tags", tag).status()).isEqualTo(200);
+        if (i == 2) {
+          assertThat(run(token, "tag", "--delete", "missing", "--prefix=shared/a/").code())
+              .isEqualTo(1);
+          assertThat(lines.list).hasSize(1);
+          succeed(token, "tag", "--delete", "t0", "--prefix=shared/a/");
+          assertThat(lines.list).hasSize(2);
+        }
+      }
+    } finally {
+      logger.detachAppender(lines);
+    }
+    // The calls may span two intervals, between which a summary is written.
+    assertThat(lines.list).hasSizeBetween(100, 201);
   }
 
   @Test

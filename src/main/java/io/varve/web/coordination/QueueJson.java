@@ -158,6 +158,26 @@ final class QueueJson {
               example = "false")
           @Nullable Boolean undelivered) {}
 
+  @Schema(name = "TakeBackRequest", description = "The claims to end: give `id` or `caller`.")
+  record TakeBack(
+      @Schema(
+              description = "The name of the queue.",
+              example = "queues/mail",
+              requiredMode = REQUIRED)
+          @Nullable String queue,
+      @Schema(description = "The id of a running job.", example = "0000000000000905-000000")
+          @Nullable String id,
+      @Schema(
+              description = "The id of the caller that has claimed the jobs, as in `/v1/caller`.",
+              example = "token:mailer",
+              minLength = 1)
+          @Nullable String caller) {}
+
+  @Schema(name = "TakeBackResponse", description = "The result of taking back jobs.")
+  record TakenBack(
+      @Schema(description = "The number of jobs that are ready again.", example = "12")
+          long jobs) {}
+
   @Schema(name = "JobName", description = "A job of a queue.")
   record JobName(
       @Schema(

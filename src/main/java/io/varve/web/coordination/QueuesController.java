@@ -179,6 +179,46 @@ final class QueuesController {
   }
 
   @Operation(
+      summary = "Take back running jobs",
+      description =
+          "Makes a running job ready again, or all jobs that a caller has claimed, without a"
+              + " receipt and without counting a failure. Their workers can no longer acknowledge"
+              + " them.")
+  @ApiErrors({ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
+  @ApiResponse(
+      responseCode = "200",
+      description = "The claims have ended, if there were any.",
+      content = @Content(schema = @Schema(implementation = QueueJson.TakenBack.class)))
+  @ServedBy(forwarding = ServedBy.Forwarding.LONG)
+  @PostMapping(
+      path = "/v1/queues/take-back",
+      consumes = MediaType.APPLICATION_JSON_VALUE,
+      produces = MediaType.APPLICATION_JSON_VALUE)
+  @DataCall
+  void takeBackJobs(
+      ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.TakeBack body)
+      throws IOException {
+    ResourceName queue = CoordinationCalls.writable(request, "queue", body.queue());
+    TxnRequest.requireOne("body", "id and caller", body.id(), body.caller());
+    String named = Objects.requireNonNullElse(body.id(), body.caller());
+    long jobs;
+    if (body.id() != null) {
+      JobId id = JobId.parse(named);
+      jobs = id != null && queues().takeBack(queue, id) ? 1 : 0;
+    } else if (named.contains(":")) {
+      jobs = queues().takeBackAll(queue, named);
+    } else {
+      throw StoreErrors.malformed("caller", "Give the id of a caller, such as token:mailer.");
+    }
+    if (jobs > 0) {
+      request.caller().auditChange();
+      request.caller().audit("queue", queue);
+      request.caller().audit(body.id() == null ? "caller" : "id", named);
+    }
+    calls.send(request, response, new QueueJson.TakenBack(jobs));
+  }
+
+  @Operation(
       summary = "Requeue all dead letters",
       description = "Makes all dead letters of a queue ready, in several commits.")
   @ApiErrors({ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})

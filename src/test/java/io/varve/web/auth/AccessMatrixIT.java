@@ -207,6 +207,7 @@ final class AccessMatrixIT {
         Endpoint.of("POST", "/v1/locks/release", "{\"lock\":\"a\",\"token\":1}", WRITE),
         Endpoint.of("POST", "/v1/queues/add", "{\"queue\":\"a\",\"value\":\"\"}", WRITE),
         Endpoint.of("POST", "/v1/queues/claim", "{\"queue\":\"a\"}", WRITE),
+        Endpoint.of("POST", "/v1/queues/take-back", "{\"queue\":\"a\",\"id\":\"1\"}", WRITE),
         Endpoint.of("POST", "/v1/queues/requeue-all", "{\"queue\":\"a\"}", WRITE),
         Endpoint.of(
             "POST",
@@ -421,7 +422,7 @@ final class AccessMatrixIT {
     } else {
       assertThat(response.status()).as(what).isNotIn(401, 403, 500);
       boolean changesTag =
-          endpoint.path().startsWith("/v1/tags") && !endpoint.method().equals("GET");
+          endpoint.path().startsWith("/v1/tags") && endpoint.method().equals("POST");
       if (endpoint.isAdmin() || changesTag) {
         assertAudited(endpoint, response, "admin", role, null);
       } else {

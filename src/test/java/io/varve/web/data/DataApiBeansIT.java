@@ -100,6 +100,7 @@ final class DataApiBeansIT {
       coordinator POST /v1/queues/renew {"queue":"{name}","receipt":{receipt}}
       coordinator POST /v1/queues/release {"queue":"{name}","receipt":{receipt}}
       coordinator POST /v1/queues/fail {"queue":"{name}","receipt":{receipt},"error":"e"}
+      coordinator POST /v1/queues/take-back {"queue":"{name}","id":{job}}
       coordinator POST /v1/queues/requeue-all {"queue":"{name}"}
       execute POST /v1/queues/add {"queue":"{name}","value":"1"}
       execute POST /v1/queues/acknowledge {"queue":"{name}","receipt":{receipt}}

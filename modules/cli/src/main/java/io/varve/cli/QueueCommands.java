@@ -38,11 +38,12 @@ final class QueueCommands {
     ADD,
     REQUEUE,
     CANCEL,
+    TAKE_BACK,
     MIGRATE;
 
     @Override
     public String toString() {
-      return name().toLowerCase(Locale.ROOT);
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 
@@ -90,13 +91,14 @@ final class QueueCommands {
   @Command(
       name = "queue",
       description =
-          "Lists, adds, requeues and cancels the jobs of a queue. migrate moves the jobs of version"
-              + " 0.4.0 into it.",
+          "Lists, adds, requeues, cancels and takes back the jobs of a queue. migrate moves the"
+              + " jobs of version 0.4.0 into it.",
       customSynopsis = {
         "varve queue [OPTIONS] jobs|dead NAME [--limit N]",
         "       varve queue [OPTIONS] add NAME VALUE...",
         "       varve queue [OPTIONS] requeue NAME ID...|--all",
         "       varve queue [OPTIONS] cancel NAME ID...",
+        "       varve queue [OPTIONS] take-back NAME ID...|--caller CALLER",
         "       varve queue [OPTIONS] migrate NAME"
       })
   static ExitCode queue(
@@ -117,6 +119,12 @@ final class QueueCommands {
           @Nullable List<String> arguments,
       @Option(names = "--all", description = "Requeue every dead letter.") boolean isAll,
       @Option(
+              names = "--caller",
+              paramLabel = "CALLER",
+              description =
+                  "Take back every job that this caller has claimed, such as token:mailer.")
+          @Nullable String caller,
+      @Option(
               names = "--limit",
               paramLabel = "N",
               defaultValue = "20",
@@ -126,8 +134,9 @@ final class QueueCommands {
       @Mixin Secrets.RevealOption reveal) {
     List<String> words = arguments == null ? List.of() : arguments;
     boolean lists = action == Action.JOBS || action == Action.DEAD;
-    if (words.isEmpty() != (lists || isAll || action == Action.MIGRATE)
-        || (isAll && action != Action.REQUEUE)) {
+    if (words.isEmpty() != (lists || isAll || caller != null || action == Action.MIGRATE)
+        || (isAll && action != Action.REQUEUE)
+        || (caller != null && action != Action.TAKE_BACK)) {
       throw new CommandException(
           ExitCode.USAGE,
           "Write: varve queue %s NAME%s"
@@ -138,6 +147,7 @@ final class QueueCommands {
                     case ADD -> " VALUE...";
                     case REQUEUE -> " ID..., or --all in place of the ids";
                     case CANCEL -> " ID...";
+                    case TAKE_BACK -> " ID..., or --caller in place of the ids";
                   }));
     }
     VarveQueue queue = message.client(context).queue(name);
@@ -154,7 +164,19 @@ final class QueueCommands {
               ? print(context, "requeued", queue.requeueAll(), 0)
               : change(context, words, queue::requeue, "requeued", "dead letter");
       case CANCEL -> change(context, words, queue::cancel, "canceled", "job or dead letter");
+      case TAKE_BACK ->
+          caller == null
+              ? change(context, words, queue::takeBack, "takenBack", "running job")
+              : takeBackFrom(context, queue, caller);
     };
+  }
+
+  private static ExitCode takeBackFrom(CommandContext context, VarveQueue queue, String caller) {
+    long jobs = queue.takeBackFrom(caller);
+    if (jobs == 0) {
+      tell(context, "The queue has no job that " + caller + " has claimed.");
+    }
+    return print(context, "takenBack", jobs, jobs == 0 ? 1 : 0);
   }
 
   private static ExitCode list(

@@ -184,6 +184,40 @@ public final class VarveQueue {
   }
 
   /**
+   * Makes a running job ready again, without counting a failure. Use this method if the consumer is
+   * gone and its lease is long. That consumer can no longer acknowledge the job.
+   *
+   * @return false if the queue has no running job with this id
+   * @throws VarveException if the server refuses the request, or cannot be reached
+   */
+  public boolean takeBack(String id) {
+    return takeBackBy("id", id) > 0;
+  }
+
+  /**
+   * Takes back all jobs that a caller has claimed, like {@link #takeBack}, and returns their
+   * number. This method is not atomic, because it may use several commits.
+   *
+   * @param callerId the id of the caller, such as {@code token:mailer}
+   * @throws VarveException if the server refuses the request, or cannot be reached. Some jobs may
+   *     already have been taken back
+   */
+  public long takeBackFrom(String callerId) {
+    return takeBackBy("caller", callerId);
+  }
+
+  private long takeBackBy(String field, String value) {
+    calls.transport().beforeWrite();
+    Call call =
+        Call.of("POST", "/v1/queues/take-back", Call.Kind.UNKEYED)
+            .json(RequestJson.bytes(RequestJson.object().put("queue", name).put(field, value)));
+    return calls
+        .transport()
+        .sendUnkeyed(call, REQUEUE_TIMEOUT)
+        .read(json -> json.required("jobs").longValue());
+  }
+
+  /**
    * Returns the number of jobs in each state, and the time since which the next job has been ready.
    *
    * @throws VarveException if the server refuses the request, or cannot be reached

@@ -23,8 +23,19 @@ public final class CallerQuota {
 
   /** Returns whether the caller may take another place. */
   public synchronized boolean hasRoomFor(String callerId) {
+    return roomFor(callerId, 1) == 1;
+  }
+
+  /** Returns how many of the wanted places the caller may take. */
+  public synchronized int roomFor(String callerId, int wanted) {
     int own = byCaller.getOrDefault(callerId, 0);
-    return CallerShare.allows(callerId.isEmpty(), used, limit, () -> own);
+    for (int taken = 0; taken < wanted; taken++) {
+      long ownThen = (long) own + taken;
+      if (!CallerShare.allows(callerId.isEmpty(), (long) used + taken, limit, () -> ownThen)) {
+        return taken;
+      }
+    }
+    return wanted;
   }
 
   /** Takes a place if the caller's share allows it, and returns whether a place was taken. */

@@ -10,6 +10,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.api.StoreException;
 import io.varve.model.capacity.CallerQuota;
 import io.varve.model.capacity.HeapShare;
+import io.varve.model.capacity.TableUsage;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.schema.CoordinationTable;
@@ -44,6 +45,7 @@ final class DraftRunner {
   private final CoordinationTable table;
   private final Consumer<CoordinationCommit> committer;
   private final Duration timeout;
+  private final CallerQuota quota = new CallerQuota(MAX_LEASES_AND_WAITERS);
   private final Leases leases;
   private final WaitLines lines;
 
@@ -57,7 +59,6 @@ final class DraftRunner {
       Consumer<CoordinationCommit> committer,
       Duration timeout,
       LongSupplier nanoTime) {
-    var quota = new CallerQuota(MAX_LEASES_AND_WAITERS);
     this.store = store;
     this.table = store.coordination();
     this.committer = committer;
@@ -72,6 +73,10 @@ final class DraftRunner {
 
   WaitLines lines() {
     return lines;
+  }
+
+  TableUsage usage() {
+    return new TableUsage("leases", quota.used(), MAX_LEASES_AND_WAITERS, "the heap size");
   }
 
   /** Runs {@code work} on a draft that is then discarded. */
@@ -238,6 +243,9 @@ final class DraftRunner {
               draft -> {
                 Optional<T> found = waiter.isInLine() ? plan.apply(draft) : Optional.empty();
                 waiter.setParked(found.isEmpty());
+                if (found.isPresent()) {
+                  draft.whenOrdered(() -> lines.leave(waiter)); // its first lease takes its place
+                }
                 return found;
               });
       long leftNanos = request.maxWait().toNanos() - (System.nanoTime() - startNanos);

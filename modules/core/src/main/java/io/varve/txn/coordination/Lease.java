@@ -11,6 +11,8 @@ import java.time.Duration;
  *
  * @param storeId the store that granted the lease, which a restore changes
  * @param storedMs when this row was written
+ * @param callerId the caller whose share the lease uses; empty without authentication, and in a row
+ *     of version 0.5.0. That version ignores this last field
  */
 record Lease(
     long token,
@@ -19,7 +21,8 @@ record Lease(
     String owner,
     long grantedMs,
     long storedMs,
-    Duration duration) {
+    Duration duration,
+    String callerId) {
 
   static Lease decode(Value row) {
     return FieldReader.read(
@@ -33,7 +36,8 @@ record Lease(
                 in.text(),
                 in.number(),
                 in.number(),
-                Duration.ofMillis(in.number())));
+                Duration.ofMillis(in.number()),
+                in.hasMore() ? in.text() : ""));
   }
 
   FieldWriter encode() {
@@ -44,10 +48,11 @@ record Lease(
         .text(owner)
         .number(grantedMs)
         .number(storedMs)
-        .number(duration.toMillis());
+        .number(duration.toMillis())
+        .text(callerId);
   }
 
   Lease renewed(long nowMs, Duration next) {
-    return new Lease(token, storeId, requestId, owner, grantedMs, nowMs, next);
+    return new Lease(token, storeId, requestId, owner, grantedMs, nowMs, next, callerId);
   }
 }

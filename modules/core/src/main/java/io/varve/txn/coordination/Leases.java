@@ -46,8 +46,8 @@ final class Leases {
   private final NavigableSet<Held> byDeadline =
       new TreeSet<>(Comparator.comparingLong(Held::deadlineNanos).thenComparing(Held::row));
 
-  /** A lease with its deadline. The caller is unknown if an earlier leader granted the lease. */
-  record Held(Key row, Lease lease, String callerId, long deadlineNanos) {}
+  /** A lease with its deadline. */
+  record Held(Key row, Lease lease, long deadlineNanos) {}
 
   Leases(StoreId storeId, CallerQuota quota, LongSupplier nanoTime) {
     this.storeId = storeId.text();
@@ -67,7 +67,6 @@ final class Leases {
                 start(
                     row,
                     lease,
-                    "",
                     lease.storeId().equals(storeId)
                         ? leftAtTakeover(lease, nowMs, gap)
                         : Duration.ZERO);
@@ -120,6 +119,14 @@ final class Leases {
     return Duration.ofNanos(held.deadlineNanos - nowNanos());
   }
 
+  /**
+   * Returns how many of the wanted leases a waiting request may get. The first lease takes over the
+   * place of the request.
+   */
+  int roomFor(LeaseRequest waiting, int wanted) {
+    return 1 + quota.roomFor(waiting.callerId(), wanted - 1);
+  }
+
   /** Grants a lease, and returns its token. An unexpired lease of the row keeps its token. */
   long grant(Draft draft, Key row, LeaseRequest request) {
     Held repeated = find(row);
@@ -135,9 +142,10 @@ final class Leases {
                 request.owner(),
                 draft.timeMs(),
                 draft.timeMs(),
-                request.lease())
+                request.lease(),
+                request.callerId())
             : repeated.lease.renewed(draft.timeMs(), request.lease());
-    store(draft, row, lease, request.callerId());
+    store(draft, row, lease);
     return lease.token();
   }
 
@@ -151,7 +159,7 @@ final class Leases {
     Held held = find(row, token);
     if (held != null) {
       Duration next = Objects.requireNonNullElse(duration, held.lease.duration());
-      store(draft, row, held.lease.renewed(draft.timeMs(), next), held.callerId);
+      store(draft, row, held.lease.renewed(draft.timeMs(), next));
     }
     return held != null;
   }
@@ -167,7 +175,7 @@ final class Leases {
         || (duration != null && !duration.equals(held.lease.duration()))) {
       return false;
     }
-    start(row, held.lease, held.callerId, held.lease.duration());
+    start(row, held.lease, held.lease.duration());
     return true;
   }
 
@@ -176,18 +184,18 @@ final class Leases {
     draft.whenOrdered(() -> forget(row));
   }
 
-  private void store(Draft draft, Key row, Lease lease, String callerId) {
+  private void store(Draft draft, Key row, Lease lease) {
     draft.put(row, lease.encode());
-    draft.whenOrdered(() -> start(row, lease, callerId, lease.duration()));
+    draft.whenOrdered(() -> start(row, lease, lease.duration()));
   }
 
-  private synchronized void start(Key row, Lease lease, String callerId, Duration left) {
+  private synchronized void start(Key row, Lease lease, Duration left) {
     forget(row);
-    Held held = new Held(row, lease, callerId, nowNanos() + left.toNanos());
+    Held held = new Held(row, lease, nowNanos() + left.toNanos());
     byRow.put(row, held);
     byDeadline.add(held);
     byRequest.computeIfAbsent(lease.requestId(), _ -> new TreeSet<>()).add(row);
-    quota.add(callerId);
+    quota.add(lease.callerId());
   }
 
   private synchronized void forget(Key row) {
@@ -196,7 +204,7 @@ final class Leases {
       byDeadline.remove(held);
       byRequest.computeIfPresent(
           held.lease.requestId(), (_, rows) -> rows.remove(row) && rows.isEmpty() ? null : rows);
-      quota.remove(held.callerId);
+      quota.remove(held.lease.callerId());
     }
   }
 

@@ -5,6 +5,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.RevisionKey;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
+import io.varve.model.capacity.TableUsage;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.Snapshot;
 import java.time.Duration;
@@ -119,6 +120,11 @@ public final class Locks {
   void free(Draft draft, Key row) {
     leases.end(draft, row);
     draft.whenOrdered(() -> lines.wakeOne(row));
+  }
+
+  /** Returns how full the table is that locks share with claims and waiting requests. */
+  public TableUsage usage() {
+    return drafts.usage();
   }
 
   /** Returns the first held locks whose names lie in a range. */

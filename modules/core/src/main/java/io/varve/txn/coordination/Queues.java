@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
@@ -46,8 +47,8 @@ public final class Queues {
   }
 
   /**
-   * Claims up to {@code limit} ready jobs, in the order of their ids. Returns null if no job is
-   * ready within the wait of the request.
+   * Claims up to {@code limit} ready jobs, in the order of their ids, as far as they fit into the
+   * share of the caller. Returns null if no job is ready within the wait of the request.
    *
    * @param maxBytes the bytes of values after which no further job is claimed
    * @param reserve receives the bytes of the values before the commit, and may throw
@@ -61,8 +62,9 @@ public final class Queues {
         draft -> {
           List<Job> claimed = claimedBy(draft, request.name(), request.id());
           if (claimed.isEmpty()) {
+            int room = drafts.leases().roomFor(request, limit);
             claimed =
-                upTo(maxBytes, jobs.first(draft, JobState.READY, request.name(), limit)).stream()
+                upTo(maxBytes, jobs.first(draft, JobState.READY, request.name(), room)).stream()
                     .map(
                         job ->
                             jobs.move(
@@ -158,6 +160,35 @@ public final class Queues {
           }
           return !draft.isEmpty();
         });
+  }
+
+  /**
+   * Ends the claim of a job without its receipt, and without a failure. Returns whether the job was
+   * running.
+   */
+  public boolean takeBack(ResourceName queue, JobId id) {
+    return drafts.commit(
+        draft ->
+            JobRows.find(draft, JobState.RUNNING, queue, id)
+                .map(job -> jobs.move(draft, job, JobState.READY, job.attempts()))
+                .isPresent());
+  }
+
+  /** Ends all claims of a caller in a queue, in several commits. Returns their number. */
+  public long takeBackAll(ResourceName queue, String callerId) {
+    var count = new AtomicLong();
+    var _ =
+        forEach(
+            queue,
+            Set.of(JobState.RUNNING),
+            (draft, job) -> {
+              Leases.Held held = drafts.leases().find(RowKeys.claim(queue, job.id()));
+              if (held != null && held.lease().callerId().equals(callerId)) {
+                jobs.move(draft, job, JobState.READY, job.attempts());
+                draft.whenOrdered(count::incrementAndGet);
+              }
+            });
+    return count.get();
   }
 
   /** Makes the dead letters ready, in several commits, and returns their number. */

@@ -8,8 +8,10 @@ import static org.awaitility.Awaitility.await;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
+import io.varve.model.StoreFailure;
 import io.varve.model.Value;
 import io.varve.model.api.Durability;
+import io.varve.model.api.ErrorCode;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccStore;
@@ -36,6 +38,7 @@ import io.varve.txn.simulation.SimulatedStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -466,6 +469,62 @@ final class CoordinatorTest {
     assertThat(jobs()).map(Job::id).isEqualTo(added);
     assertThat(TableState.read(storage).keys()).isOne();
     assertThat(store.formatVersion()).isEqualTo(StoreFormat.COORDINATION);
+  }
+
+  private static LeaseRequest requestOf(String caller, String id) {
+    return new LeaseRequest(NAME, id, true, caller, "", DAY, Duration.ZERO, () -> {});
+  }
+
+  /** Lets requests wait for a lock until the table has only this many places for other leases. */
+  private void leavePlaces(int places) {
+    assertThat(acquire("holder", DAY)).isPositive();
+    for (long i = locks.usage().limit() - places; i > 1; i--) {
+      var _ = acquire("waiter" + i, DAY);
+    }
+  }
+
+  @Test
+  void share_countsEveryClaim_alsoAfterARestart() {
+    var _ = add(300, Duration.ZERO);
+    leavePlaces(200);
+
+    assertThat(claim(requestOf("pay", "first"), 100)).hasSize(100);
+    assertThat(claim(requestOf("pay", "second"), 100)).hasSize(80);
+    crash();
+    leavePlaces(200);
+
+    var _ =
+        StoreFailure.expect(ErrorCode.TOO_MANY_REQUESTS, () -> claim(requestOf("pay", "third"), 1));
+    assertThat(claim(requestOf("web", "other"), 10)).hasSize(10);
+    assertThat(locks.usage().used()).isEqualTo(locks.usage().limit() - 10);
+  }
+
+  @Test
+  void leaseOfVersion050_hasNoCaller() {
+    var lease = new Lease(7, "store", "request", "owner", 1, 2, DAY, "");
+    byte[] row = lease.encode().toBytes();
+
+    assertThat(Lease.decode(Value.wrap(Arrays.copyOf(row, row.length - 1), null))).isEqualTo(lease);
+  }
+
+  @Test
+  void takeBack_endsOnlyTheNamedClaims_alsoAfterARestart() {
+    var _ = add(302, Duration.ZERO);
+    List<Receipt> ofWeb = claim(requestOf("web", "w"), 2);
+    List<Receipt> ofPay = claim(requestOf("pay", "p"), 300);
+    crash();
+
+    assertThat(queues.takeBackAll(NAME, "pay")).isEqualTo(300);
+    assertThat(queues.takeBack(NAME, ofWeb.getFirst().job())).isTrue();
+    assertThat(queues.takeBack(NAME, ofWeb.getFirst().job())).isFalse();
+
+    assertThat(acknowledge(ofPay.getLast())).isFalse();
+    assertThat(acknowledge(ofWeb.getFirst())).isFalse();
+    assertThat(acknowledge(ofWeb.getLast())).isTrue();
+    assertThat(jobs())
+        .hasSize(301)
+        .allMatch(job -> job.state() == JobState.READY && job.attempts().failures() == 0);
+    assertThat(locks.usage().used()).isZero();
   }
 
   @Test
