@@ -59,7 +59,7 @@ function warnings({skipped, skippedRanges, partial, options, danger, olderSecret
   return html`
     ${olderSecrets ? callout('warn', `This brings back ${counted(olderSecrets, 'older secret')}. ${ROTATED}`) : nothing}
     ${skipped ? callout('warn', html`Not reverted, because their history is gone: ${names}${more}.`) : nothing}
-    ${partial ? callout('warn', html`Only ${rangeName(decodeRange(options))} is taken back. The commit may also have changed keys that you may not revert.`) : nothing}
+    ${partial ? callout('warn', html`Only ${options.start ? rangeName(decodeRange(options)) : 'what you may read'} is taken back. The commit may also have changed keys that you may not revert.`) : nothing}
     ${danger ? callout('bad', danger, force) : nothing}`;
 }
 
@@ -132,9 +132,9 @@ export async function undoCommit(revision, differences) {
   if (!keysOf(plan)) {
     throw Problem.of(`There is nothing to take back. ${leftAlone(plan)}`);
   }
-  const reverted = plan.partial ? ownPart : prefixRange('');
+  const reverted = plan.options.start ? ownPart : prefixRange('');
   plan.olderSecrets = await countOlderSecrets(reverted, plan, (_, options) => revertCommit(revision, options));
-  const undone = (plan.partial ? changesIn(ownPart) : differences).map(({key, before, after}) => ({key, before: after, after: before}));
+  const undone = changesIn(reverted).map(({key, before, after}) => ({key, before: after, after: before}));
   const body = html`
     <p>One new commit undoes this commit: ${counts(plan)} Later changes of other keys stay. ${leftAlone(plan)}</p>
     ${warnings(plan)}

@@ -7,11 +7,13 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.HistoryErrors;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
+import io.varve.model.Revision;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.model.history.RevertSummary;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.security.access.Action;
+import io.varve.security.access.Principal;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.RevertRequest;
 import io.varve.txn.WriteView;
@@ -153,28 +155,41 @@ final class RevertController {
   private record Scope(RevertRequest request, boolean hasJobs, boolean isPartial) {}
 
   /**
-   * Narrows a request to the keys of its commit, so that the caller needs rights on those keys
-   * only.
+   * Narrows a request to those keys of its commit that the caller may read, so that the caller
+   * needs rights on those keys only, and the response depends on no other key.
    */
   private Scope narrow(RevertRequest.OfCommit asked, ApiRequest request) {
     Caller caller = request.caller();
     Action action = asked.isDryRun() ? Action.READ : Action.WRITE;
     caller.requireSome(action);
     CommitReader commits = transactions.commitReader();
-    KeyRanges all =
-        bulkheads.read(() -> pools.work(() -> commits.keysOf(asked.commit(), KeyRanges.ALL)));
-    KeyRanges keys = all.intersection(asked.keys());
-    requireRights(caller, Action.READ, asked, keys);
+    KeyRanges readable = caller.principal().of(Action.READ);
+    Seen seen =
+        bulkheads.read(() -> pools.work(() -> see(commits, asked.commit(), caller.principal())));
+    KeyRanges keys = seen.keys.intersection(readable).intersection(asked.keys());
+    if (keys.isEmpty()) {
+      asked.keys().ranges().forEach(caller::requireReader);
+    }
     requireRights(caller, action, asked, keys);
     request.budget().add(keys.ranges().stream().mapToLong(KeyRange::heapBytes).sum());
-    boolean mayKnow = !keys.isEmpty() || caller.principal().allows(Action.READ, KeyRange.ALL);
+    boolean mayKnow = !keys.isEmpty() || readable.cover(KeyRange.ALL);
     return new Scope(
         new RevertRequest.OfCommit(keys, asked.commit(), asked.options()),
-        mayKnow && commits.hasJobs(asked.commit()),
-        mayKnow && !keys.equals(all));
+        mayKnow && seen.isWhole && commits.hasJobs(asked.commit()),
+        mayKnow && !(seen.isWhole && keys.equals(seen.keys)));
   }
 
-  /** A refusal names the requested range, because the caller may not know the commit's keys. */
+  /** The keys of a commit that a caller knows, and whether these are certainly all of its keys. */
+  private record Seen(KeyRanges keys, boolean isWhole) {}
+
+  /** A caller knows the whole commit if it may read all keys, or has made the commit. */
+  private static Seen see(CommitReader commits, Revision commit, Principal caller) {
+    KeyRanges readable = caller.of(Action.READ);
+    boolean isWhole = readable.cover(KeyRange.ALL) || commits.isBy(commit, caller.author());
+    return new Seen(commits.keysOf(commit, isWhole ? KeyRanges.ALL : readable), isWhole);
+  }
+
+  /** A refusal names the requested range, and a part of it that the caller may revert. */
   private static void requireRights(
       Caller caller, Action action, RevertRequest.OfCommit asked, KeyRanges keys) {
     KeyRanges granted = caller.principal().of(action);
@@ -218,7 +233,8 @@ final class RevertController {
       @Schema(
               description =
                   "True if the undone commit also added or acknowledged jobs, which a revert never"
-                      + " changes; otherwise omitted.",
+                      + " changes; otherwise omitted. Only its author and a reader of all keys are"
+                      + " told.",
               example = "true")
           @Nullable Boolean jobsLeftAlone,
       @Schema(description = "The bytes of the keys and values that are written.", example = "4096")
@@ -237,7 +253,8 @@ final class RevertController {
       @Schema(
               description =
                   "True if the undone commit may also have changed keys outside of the requested"
-                      + " range, which stay; otherwise omitted.",
+                      + " range, or keys and jobs that the caller may not read. These stay."
+                      + " Otherwise omitted.",
               example = "true")
           @Nullable Boolean partial,
       @Schema(

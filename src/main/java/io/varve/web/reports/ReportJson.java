@@ -79,7 +79,10 @@ record ReportJson(
     return KeyRange.prefix(Key.of(prefix));
   }
 
-  /** Returns this report with only the prefixes that have one of these keys. */
+  /**
+   * Returns this report with only the prefixes that have one of these keys. The reason may name any
+   * key of the prefixes, so it stays only if these keys include them all.
+   */
   ReportJson within(KeyRanges keys) {
     return new ReportJson(
         instance,
@@ -87,7 +90,7 @@ record ReportJson(
         state,
         revision,
         appliedRevision,
-        reason);
+        prefixes.stream().allMatch(prefix -> keys.cover(rangeOf(prefix))) ? reason : null);
   }
 
   /** Estimates the heap that the report needs in its table. */

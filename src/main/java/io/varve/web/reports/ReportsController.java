@@ -111,6 +111,9 @@ final class ReportsController {
           String caller,
       @Schema(description = "The time since the report arrived, in milliseconds.", example = "1200")
           long ageMs,
-      @Schema(description = "The report, without the prefixes that you may not read.")
+      @Schema(
+              description =
+                  "The report, without the prefixes that you may not read. It has its `reason` only"
+                      + " if you may read all keys of its prefixes.")
           ReportJson report) {}
 }

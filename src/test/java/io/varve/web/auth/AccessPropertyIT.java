@@ -43,7 +43,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Tests random requests against random grants. A request is allowed exactly when each of its
- * operations is granted. A refused request changes nothing and reveals no data.
+ * operations is granted. A refused request changes nothing and reveals no data. {@link
+ * AccessPropertyOfTwinsIT} compares whole responses.
  */
 @VarveServer
 @ContextConfiguration(initializers = {EmptyStore.class, TokenFixture.TokensNeeded.class})

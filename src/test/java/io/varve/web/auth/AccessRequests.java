@@ -117,6 +117,45 @@ final class AccessRequests {
     };
   }
 
+  /**
+   * A request about commits up to {@code newest}, tags, jobs, locks or reports. It lists no needs,
+   * because it serves to compare responses.
+   */
+  Draft beyondKeys(long newest) {
+    long revision =
+        random.nextBoolean()
+            ? Math.max(1, newest - random.nextInt(6))
+            : 1 + random.nextLong(newest);
+    String prefix = random.nextBoolean() ? "b/" : prefix();
+    String query = random.nextBoolean() ? "" : "prefix=" + prefix;
+    String range = query.isEmpty() ? "" : ",'prefix':'" + prefix + "'";
+    String state = random.nextBoolean() ? "t" : Long.toString(revision);
+    String named = "{'queue':'" + prefix + "'";
+    return switch (random.nextInt(24)) {
+      case 0, 1, 2, 3, 4 ->
+          post(
+              "/v1/revert",
+              "{'commit':%s,'dryRun':%s%s}".formatted(revision, random.nextInt(4) > 0, range));
+      case 5, 6 -> get("/v1/revisions/" + revision);
+      case 7, 8 -> get("/v1/revisions/" + revision + "/changes?" + query);
+      case 9 -> get("/v1/log?before=" + state + "&" + query);
+      case 10 -> get("/v1/timeline?buckets=1&" + query);
+      case 11 -> get("/v1/diff?prefix=" + prefix + "&from=" + state);
+      case 12 -> get("/v1/entries?prefix=" + prefix + "&revision=" + state);
+      case 13 -> get("/v1/tags?" + query + (random.nextBoolean() ? "&name=t" : ""));
+      case 14 -> post("/v1/tags", "{'name':'t','prefix':'%s','move':true}".formatted(prefix));
+      case 15 -> new Draft("DELETE", "/v1/tags?name=t&prefix=" + prefix, "", "", List.of());
+      case 16 -> get((random.nextBoolean() ? "/v1/queues?" : "/v1/locks?") + query);
+      case 17 -> get("/v1/queues/jobs?queue=" + prefix);
+      case 18 -> post("/v1/queues/add", named + ",'value':'v'}");
+      case 19 -> post("/v1/queues/claim", named + ",'lease':'PT1H'}");
+      case 20 -> post("/v1/queues/take-back", named + ",'caller':'token:team'}");
+      case 21 -> post("/v1/locks/acquire", "{'lock':'%s','lease':'PT1H'}".formatted(prefix));
+      case 22 -> get("/v1/reports?" + query);
+      default -> get("/v1/conflicts/top");
+    };
+  }
+
   private Draft revert() {
     String prefix = prefix();
     KeyRange range = KeyRange.prefix(Key.of(prefix));
@@ -321,6 +360,15 @@ final class AccessRequests {
 
   private static KeyRange single(String key) {
     return KeyRange.single(Key.of(key));
+  }
+
+  private static Draft get(String path) {
+    return get(path, JSON, List.of());
+  }
+
+  /** A request without needs, whose JSON is written with single quotes. */
+  static Draft post(String path, String json) {
+    return post(path, json.replace('\'', '"'), List.of());
   }
 
   private static Draft get(String path, String accept, List<Need> needs) {

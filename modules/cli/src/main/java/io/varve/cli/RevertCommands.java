@@ -161,7 +161,8 @@ final class RevertCommands {
           .shell()
           .err()
           .println(
-              "The commit may also have changed keys outside of this range. They were left alone.");
+              "The commit may also have changed keys or jobs outside of this range or of your"
+                  + " rights. They were left alone.");
     }
     if (result.jobsLeftAlone()) {
       context

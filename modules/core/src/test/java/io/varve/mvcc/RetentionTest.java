@@ -373,6 +373,44 @@ final class RetentionTest {
     assertThat(set.apply("pay", 0).tag().isTag()).isTrue();
   }
 
+  /** The first author is that of a tag without the id of its caller, as version 0.5.0 set it. */
+  @ParameterizedTest
+  @CsvSource({"jwt:17 (ada), jwt:17 (ada)", "user:ada@example.com, jwt:17"})
+  void tags_ofOneCaller_haveOneShare_underAnyName_alsoAfterARestart(String author, String id) {
+    var policy = new RetentionPolicy(null, null, 1L, null);
+    open(policy);
+    for (int i = 0; i < 20; i++) {
+      StoreCommits.commit(
+          store(), new Write(Key.of("config/" + i), Value.wrap(new byte[1 << 20], null)));
+    }
+    Revision state = store().visible();
+    var first = new Tags.Request(RELEASE, null, state, new Attribution(author, "why"), id, false);
+    var renamed = new Attribution("jwt:17 (bob)", null);
+    var second = new Tags.Request(new TagName("two"), null, state, renamed, "jwt:17", false);
+    Hold tag = store().tags().set(first).tag();
+
+    for (int restarts = 0; restarts < 2; restarts++) {
+      open(policy);
+      assertThat(store().tags().list()).containsExactly(tag);
+      assertThatThrownBy(() -> store().tags().set(second)).hasMessageContaining("your share");
+      store().flush();
+    }
+  }
+
+  @Test
+  void keysOf_afterALogTrim_withoutAShownKey_doesNotTellWhetherOtherKeysWerePruned() {
+    open(RetentionPolicy.of(new Retention(1, MINUTE)));
+    var kept = new Revision(write("kept"));
+    var replaced = new Revision(write("replaced"));
+    write("replaced");
+    pruneAfter(Duration.ofHours(1));
+    var _ = trimLog();
+
+    KeyRanges shown = KeyRanges.of(CONFIG);
+    assertThat(store().commitReader().keysOf(kept, shown))
+        .isEqualTo(store().commitReader().keysOf(replaced, shown));
+  }
+
   @Test
   void keysOf_afterALogTrim_coversAllKeysOfTheCommit_includingErasedKeys() {
     open(RetentionPolicy.of(new Retention(1, MINUTE)));

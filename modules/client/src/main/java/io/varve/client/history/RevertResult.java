@@ -40,7 +40,8 @@ public record RevertResult(
    *
    * @param skipped the first 100 ranges whose earlier state is pruned or erased
    * @param skippedRanges the number of all such ranges
-   * @param partial whether the undone commit may have keys outside of the requested range
+   * @param partial whether the undone commit may have keys outside of the requested range, or keys
+   *     and jobs that the caller may not read
    */
   public record LeftOut(List<VarveScan> skipped, int skippedRanges, boolean partial) {
     /** Nothing was left out. */

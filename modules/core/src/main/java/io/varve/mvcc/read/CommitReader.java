@@ -137,7 +137,8 @@ public final class CommitReader {
    * {@code shown}. If the commit changed no such key, only its time is returned, unless {@code
    * shown} has all keys. A commit that has left the log is rebuilt from its stored versions. Throws
    * REVISION_PRUNED if those may all be removed, and NOT_FOUND if the revision belongs to a change
-   * of metadata and not to a commit.
+   * of metadata and not to a commit. Unless {@code shown} has all keys, such a change looks like a
+   * commit of other keys.
    */
   public CommitRecord commit(Revision revision, KeyRanges shown, int maxWrites) {
     return read(
@@ -214,7 +215,9 @@ public final class CommitReader {
   private KeyRanges keysOf(FlushedCommit.Keys found, long revision, KeyRanges among) {
     KeyRanges known =
         keysOf(found.first(), found.rest() == null ? List.of() : List.of(found.rest()));
-    return (found.isComplete() ? known : known.union(prunedBy(revision))).intersection(among);
+    // Without a key of its own, a reader must not learn whether other keys were pruned.
+    boolean isComplete = found.isComplete() && (!known.isEmpty() || among.cover(KeyRange.ALL));
+    return (isComplete ? known : known.union(prunedBy(revision))).intersection(among);
   }
 
   private static KeyRanges keysOf(List<KeyWrite> writes, List<KeyRange> ranges) {
@@ -226,6 +229,12 @@ public final class CommitReader {
   /** Returns the keys that may have lost a version of this revision. */
   private KeyRanges prunedBy(long revision) {
     return snapshots.registry().safePoints().byKey().keysWhere(safePoint -> safePoint >= revision);
+  }
+
+  /** Whether the commit of {@code revision} is known to have this author. */
+  public boolean isBy(Revision revision, String author) {
+    snapshots.requireReached(revision);
+    return author.equals(Attribution.authorOf(snapshots.reader().attributionOf(revision.value())));
   }
 
   /** Whether a commit that changed keys also added or acknowledged jobs. Does not need the log. */
@@ -241,6 +250,13 @@ public final class CommitReader {
     Commit commit = memTables.commit(revision.value());
     if (commit == null) {
       commit = logged(revision);
+    }
+    if (commit == null) {
+      if (revision.value() == 0 || shown.cover(KeyRange.ALL)) {
+        throw StoreErrors.noSuchCommit(revision);
+      }
+      Instant time = snapshots.times().timeOf(revision.value());
+      return new CommitRecord(revision, time, null, null, null, List.of(), List.of(), false);
     }
     List<KeyWrite> writes =
         commit.writes().stream()
@@ -262,17 +278,13 @@ public final class CommitReader {
         writes.size() > maxWrites);
   }
 
-  private Commit logged(Revision revision) {
+  private @Nullable Commit logged(Revision revision) {
     LogBounds bounds = log.bounds();
     if (revision.value() > 0 && revision.value() <= bounds.base()) {
       long oldest = bounds.first() == 0 ? bounds.base() + 1 : bounds.first();
       throw StoreErrors.commitTrimmed(revision, new Revision(oldest));
     }
-    Commit commit = revision.value() == 0 ? null : log.get(revision.value());
-    if (commit == null) {
-      throw StoreErrors.noSuchCommit(revision);
-    }
-    return commit;
+    return revision.value() == 0 ? null : log.get(revision.value());
   }
 
   /** Prevents the log after {@code revision} from being trimmed, for a later reader. */
