@@ -10,6 +10,7 @@ import io.varve.jobs.PruneJob;
 import io.varve.metrics.CommitLogMeters;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccSettings;
+import io.varve.mvcc.schema.ServerFeatures;
 import io.varve.runtime.MemoryBudget;
 import io.varve.schedules.JobSchedules;
 import io.varve.security.AccessRules;
@@ -17,7 +18,7 @@ import io.varve.storage.DelegatingStorageService;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.store.MvccTransactionManager;
-import io.varve.store.ServerOnlyFile;
+import io.varve.store.ServerOnly;
 import io.varve.store.SessionFactory;
 import io.varve.store.SessionScope;
 import io.varve.store.SessionTransactionManager;
@@ -25,6 +26,7 @@ import io.varve.store.StoreManager;
 import io.varve.store.StoreManager.ReopenSettings;
 import io.varve.store.StoreOpener;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
@@ -94,13 +96,16 @@ final class StoreConfiguration {
     owned.forEach(range -> RetentionCheck.requireUnsplit(range, settings.retention()));
     StoreOpener opener = new StoreOpener(engine, settings, clock);
     preparation.run(opener);
-    StoreManager stores = opener.start(sessions, events, reopen, log.directory(store.dataDir()));
-    ServerOnlyFile.write(
-        store.dataDir(),
+    List<String> features =
         Stream.concat(
                 owned.stream().map(OwnedRange::owner),
-                Stream.ofNullable(backup.isEnabled() ? "continuous backup" : null))
-            .toList());
-    return stores;
+                Stream.ofNullable(backup.isEnabled() ? ServerFeatures.BACKUP : null))
+            .toList();
+    return opener.start(
+        sessions,
+        events,
+        reopen,
+        log.directory(store.dataDir()),
+        opened -> ServerOnly.record(opened, store.dataDir(), features));
   }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.VarveApplication;
+import io.varve.embedded.Options;
+import io.varve.embedded.Varve;
 import io.varve.web.Api;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Tests a server whose data directory is the checkpoint of a running server. */
+/** Tests what a server does with a checkpoint that it serves or restores. */
 final class ServedCheckpointIT {
   private static ConfigurableApplicationContext start(Path data, String... more) {
     Stream<String> usual = Stream.of("--varve.data-dir=" + data, "--server.port=0");
@@ -74,6 +76,21 @@ final class ServedCheckpointIT {
           .isEqualTo(200);
       assertThat(api.get("/v1/kv/a").body()).isEqualTo("saved");
     }
+  }
+
+  @Test
+  void restoredCheckpoint_getsTheFeaturesOfItsServer(@TempDir Path temp) {
+    Path data = temp.resolve("data");
+    try (var server = start(data, "--varve.backup.url=file:" + temp.resolve("bucket"))) {
+      Api api = api(server);
+      String replaced = "{\"storeId\":\"%s\"}".formatted(api.put("/v1/kv/a", "saved").storeId());
+      String id = api.post("/v1/admin/checkpoints", "").json().path("id").asString();
+      assertThat(api.post("/v1/admin/checkpoints/" + id + "/restore", replaced).status())
+          .isEqualTo(200);
+    }
+
+    assertThatThrownBy(() -> Varve.open(data, Options.defaults()).close())
+        .hasMessageContaining("(continuous backup)");
   }
 
   private static void assertReadOnly(Api copy) {
