@@ -98,12 +98,16 @@ final class BackupConfiguration {
     } else if (store.recovery().newStore()) {
       logger.warn(
           "varve.recovery.new-store is true. Remove the setting after this start, or the server"
-              + " will start with an empty store after the loss of its disk");
+              + " will start without its data after the loss of its disk");
       return NewStoreCheck.NONE;
     }
-    return () -> {
-      String doubt =
-          doubtAboutNewStore(backup.toSettings(checkpoints.uploadDirectory()).location());
+    BackupLocation location = backup.toSettings(checkpoints.uploadDirectory()).location();
+    return restoreMark -> {
+      if (restoreMark != null) {
+        requireNoSuccessor(location, restoreMark);
+        return;
+      }
+      String doubt = doubtAboutNewStore(location);
       if (doubt != null && (member == null || BootstrapPreflight.awaitNewCluster(member, clock))) {
         throw new FailureAnalyzedException(
             "The data directory %s has no store, and %s"
@@ -114,6 +118,28 @@ final class BackupConfiguration {
                 + " begin with an empty store, start once with varve.recovery.new-store=true.");
       }
     };
+  }
+
+  /**
+   * Refuses a {@code varve.restore} that was left in the settings until the next loss of a disk.
+   */
+  private static void requireNoSuccessor(BackupLocation backup, String restoreMark) {
+    List<StoreId> successors;
+    try {
+      successors = backup.storesRestoredFrom(restoreMark);
+    } catch (StoreException e) {
+      logger.warn("Cannot check whether varve.restore was used before. {}", e.getMessage());
+      return; // the loss of the bucket may be the reason for this restore
+    }
+    if (!successors.isEmpty()) {
+      throw new FailureAnalyzedException(
+          ("An earlier start has restored the same varve.restore. The writes since then are in the"
+                  + " stores %s at %s, and this restore would lack them.")
+              .formatted(successors, backup),
+          "Set varve.restore (with the Helm chart, restore.from) to the store that was last in use;"
+              + " varve backup list shows the stores. To repeat the earlier restore, start once"
+              + " with varve.recovery.new-store=true.");
+    }
   }
 
   /** Returns why an empty disk may be a lost disk, or null if the backup has no store. */

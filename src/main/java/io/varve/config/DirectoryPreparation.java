@@ -41,10 +41,14 @@ public record DirectoryPreparation(
   /** Refuses a start that would create a store although the data may exist elsewhere. */
   public interface NewStoreCheck {
     /** Allows every new store. */
-    NewStoreCheck NONE = () -> {};
+    NewStoreCheck NONE = _ -> {};
 
-    /** Throws if the empty data directory must not become a new store. */
-    void run();
+    /**
+     * Throws if the empty data directory must not become a new store.
+     *
+     * @param restoreMark identifies the source of the new store, or null if the store is empty
+     */
+    void run(@Nullable String restoreMark);
   }
 
   /**
@@ -71,10 +75,13 @@ public record DirectoryPreparation(
         forceStandalone = new ForceStandalone(check.raftDirectory());
       }
       restores = willRestore();
-      if (checkpointToRestore == null
-          && backupToRestore == null
-          && !DataDirectory.hasStore(dataDirectory)) {
-        newStore.run();
+      if (!DataDirectory.hasStore(dataDirectory)) {
+        newStore.run(
+            backupToRestore == null
+                ? checkpointToRestore
+                : CheckpointService.markOf(backupToRestore));
+      } else if (restores) {
+        requireIntendedRestore();
       }
       if (!restores) {
         DataDirectory.requireKnownFormat(dataDirectory);
@@ -111,6 +118,17 @@ public record DirectoryPreparation(
                   copy.reason()),
           "Set varve.data-dir to another directory. To read the copy instead, start without"
               + " varve.restore and without the settings of a cluster. Nothing was changed.");
+    }
+  }
+
+  private void requireIntendedRestore() {
+    if (backupToRestore != null && checkpoints.hasLostItsTarget(backupToRestore)) {
+      throw new FailureAnalyzedException(
+          "This store was restored from varve.restore with a varve.restore-to that is no longer"
+              + " set, so this start would replace the store with the newest moment of that"
+              + " backup.",
+          "Remove varve.restore too. To replace the store, delete the file db/RESTORED in the data"
+              + " directory. Nothing was changed.");
     }
   }
 

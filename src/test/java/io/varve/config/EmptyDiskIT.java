@@ -37,7 +37,7 @@ final class EmptyDiskIT {
     String storeId;
     try (var context = start("lost", backupUrl)) {
       storeId = api(context).put("/v1/kv/users/42", "Ada").storeId();
-      await().atMost(Duration.ofMinutes(1)).until(context.getBean(ContinuousBackup.class)::catchUp);
+      awaitBackup(context);
     }
 
     for (int attempt = 0; attempt < 2; attempt++) {
@@ -52,6 +52,35 @@ final class EmptyDiskIT {
     try (var context = start("new", backupUrl, "--varve.recovery.new-store=true")) {
       assertThat(api(context).get("/v1/kv/users/42").status()).isEqualTo(404);
     }
+  }
+
+  @Test
+  void leftOverRestoreSetting_neverReplacesLaterWrites() {
+    String bucket = "file:" + temp.resolve("bucket");
+    String backupUrl = "--varve.backup.url=" + bucket;
+    String restore;
+    String restoreTo;
+    try (var context = start("first", backupUrl)) {
+      restore = "--varve.restore=" + bucket + "/" + api(context).put("/v1/kv/a", "old").storeId();
+      awaitBackup(context);
+      restoreTo = "--varve.restore-to=" + api(context).put("/v1/kv/a", "restored").revision();
+    }
+    String successor;
+    try (var context = start("second", backupUrl, restore, restoreTo)) {
+      successor = api(context).put("/v1/kv/a", "later").storeId();
+      awaitBackup(context);
+    }
+
+    assertThatThrownBy(() -> start("second", backupUrl, restore).close())
+        .rootCause()
+        .hasMessageContaining("varve.restore-to that is no longer set");
+    assertThatThrownBy(() -> start("third", backupUrl, restore, restoreTo).close())
+        .rootCause()
+        .hasMessageContaining(successor);
+  }
+
+  private static void awaitBackup(ConfigurableApplicationContext context) {
+    await().atMost(Duration.ofMinutes(1)).until(context.getBean(ContinuousBackup.class)::catchUp);
   }
 
   @Test

@@ -36,6 +36,9 @@ public final class BackupCatalog {
   /** The directory with an empty object for the store's newest erasure. */
   static final String ERASURES = "erasures";
 
+  /** The directory with an empty object for each source that a start has restored. */
+  static final String RESTORED = "restored";
+
   private final StoreId storeId;
   private final List<BackupCheckpoint> checkpoints;
   private final List<LogObject> log;

@@ -178,6 +178,19 @@ public final class BackupLocation {
     }
   }
 
+  /**
+   * Returns the restorable stores that go back to the restore with this line in the file RESTORED.
+   * Throws {@code BACKUP_UNAVAILABLE}.
+   */
+  public List<StoreId> storesRestoredFrom(String mark) {
+    try (ObjectStore objects = connect()) {
+      return storeIds(objects)
+          .filter(store -> objects.list(store + "/" + BackupCatalog.RESTORED, "").containsKey(mark))
+          .filter(store -> !BackupCheckpoint.listComplete(objects, store).isEmpty())
+          .toList();
+    }
+  }
+
   static Stream<StoreId> storeIds(ObjectStore objects) {
     return objects.directories().stream().filter(STORE_ID.asMatchPredicate()).map(StoreId::new);
   }

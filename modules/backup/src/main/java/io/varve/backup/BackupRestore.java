@@ -30,6 +30,7 @@ import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +55,12 @@ record BackupRestore(
   @Override
   public String name() {
     return location + " at " + target;
+  }
+
+  @Override
+  public @Nullable String nameWithoutTarget() {
+    var newest = new RestoreTarget.Newest();
+    return target.equals(newest) ? null : location + " at " + newest;
   }
 
   @Override

@@ -22,6 +22,10 @@ public record BackupSettings(
     return keepAge.compareTo(interval) < 0 ? keepAge : interval;
   }
 
+  Path dataDirectory() {
+    return uploadDirectory.resolveSibling(".");
+  }
+
   /** The file, beside {@code uploadDirectory}, that lists the backup directories that were used. */
   Path knownDirectoriesFile() {
     return uploadDirectory.resolveSibling(CheckpointSettings.BACKUP_DIRECTORIES);

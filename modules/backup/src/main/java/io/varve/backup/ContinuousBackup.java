@@ -2,6 +2,7 @@ package io.varve.backup;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.checkpoint.CheckpointEngine;
+import io.varve.checkpoint.CheckpointService;
 import io.varve.clock.ClockGap;
 import io.varve.log.BackupPin;
 import io.varve.model.StoreId;
@@ -257,6 +258,11 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   private void uploadCheckpoint(MvccStore store, StoreBackup backup) throws InterruptedException {
+    // So that a start on an empty disk can tell that its varve.restore was left over.
+    for (String mark : CheckpointService.restoredMarks(settings.dataDirectory())) {
+      objects.create(
+          backup.storeId + "/" + BackupCatalog.RESTORED + "/" + mark, ObjectStore.Content.EMPTY);
+    }
     // The log goes first, so that it reaches every complete checkpoint, and shows other content.
     BackupCheckpoint uploaded =
         checkpoints.upload(

@@ -340,7 +340,11 @@ final class CheckpointRestorer {
 
   /** The content of the file {@link #RESTORED} of the store in the data directory, or null. */
   @Nullable String mark() {
-    Path file = markFile();
+    return markIn(dataDirectory);
+  }
+
+  static @Nullable String markIn(Path dataDirectory) {
+    Path file = dataDirectory.resolve(DataDirectoryRestore.DATABASE).resolve(RESTORED);
     if (!FileOperations.isFile(file)) {
       return null;
     }

@@ -27,6 +27,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -508,11 +509,37 @@ public final class CheckpointService {
       return null;
     }
 
-    return restorer.restore(source, markWith(markOf(source)), restorer.atStart());
+    String whole = source.nameWithoutTarget();
+    String lines = markOf(source) + (whole == null ? "" : '\n' + markOfEarlierMoment(whole));
+    return restorer.restore(source, markWith(lines), restorer.atStart());
   }
 
-  private static String markOf(RestoreSource source) {
-    return "backup-" + FileOperations.sha256(source.name().getBytes(StandardCharsets.UTF_8));
+  /** Returns the line that the file RESTORED gets for {@code source}. */
+  public static String markOf(RestoreSource source) {
+    return markOf(source.name());
+  }
+
+  private static String markOf(String name) {
+    return "backup-" + FileOperations.sha256(name.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static String markOfEarlierMoment(String nameWithoutTarget) {
+    return markOf("before " + nameWithoutTarget);
+  }
+
+  /** Whether {@code source} has no target, and an earlier start has restored it with a target. */
+  public boolean hasLostItsTarget(RestoreSource source) {
+    String mark = restorer.mark();
+    return mark != null && mark.lines().anyMatch(markOfEarlierMoment(source.name())::equals);
+  }
+
+  /** Returns the valid lines of the file RESTORED, which name what the starts have restored. */
+  public static List<String> restoredMarks(Path dataDirectory) {
+    String mark = CheckpointRestorer.markIn(dataDirectory);
+    return Stream.ofNullable(mark)
+        .flatMap(String::lines)
+        .filter(line -> CheckpointId.parse(line) != null || BACKUP_MARK.matcher(line).matches())
+        .toList();
   }
 
   private String markWith(String line) {

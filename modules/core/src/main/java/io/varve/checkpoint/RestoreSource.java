@@ -4,6 +4,7 @@ import io.varve.model.Revision;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A backup outside the checkpoint directory, which can replace the store. {@link CheckpointService}
@@ -16,6 +17,11 @@ public interface RestoreSource {
    * source. A restore at startup is performed only once for each name.
    */
   String name();
+
+  /** Returns the name that this source would have without its target, or null if it has none. */
+  default @Nullable String nameWithoutTarget() {
+    return null;
+  }
 
   /**
    * Writes a verified database with everything up to its revision in SST files. Throws {@code
