@@ -6,11 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
 import io.varve.VarveApplication;
+import io.varve.clock.StoreClock;
 import io.varve.evm.rpc.TestRpc;
 import io.varve.testing.FreePorts;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +28,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.SpringApplication;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
 
 /** Tests every linearizable read on a follower and on a deposed leader. */
 @Tag("system")
@@ -118,6 +123,29 @@ final class LinearizableReadsIT {
     await()
         .atMost(ServerProcess.PATIENCE)
         .until(() -> api(0).get("/v1/kv/x?consistency=local").body().equals("old"));
+  }
+
+  @Test
+  void followerWithAClockAhead_hidesNoKeyEarly() {
+    startAll();
+    long revision = api(0).put("/v1/kv/x", "old", "Varve-Expires", "PT30M").revision();
+    nodes.removeLast().close();
+
+    start(2, ClockAhead.class);
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .until(() -> member(2).isReady() && member(2).isClockSkewed());
+
+    assertThat(api(2).get("/v1/kv/x").body()).isEqualTo("old");
+    assertThat(api(2).get("/v1/kv/x?atLeast=" + revision).body()).isEqualTo("old");
+  }
+
+  static final class ClockAhead {
+    @Bean
+    @Primary
+    static StoreClock clockAhead() {
+      return new StoreClock(() -> Instant.now().plus(Duration.ofHours(1)), System::nanoTime);
+    }
   }
 
   private void startAll() {
@@ -227,21 +255,22 @@ final class LinearizableReadsIT {
     return new Api(ports.get(node));
   }
 
-  private void start(int node) {
+  private void start(int node, Class<?>... sources) {
     String members =
         IntStream.range(0, 3)
             .mapToObj(i -> "n" + i + "=127.0.0.1:" + ports.get(3 + i) + "/" + ports.get(i))
             .collect(Collectors.joining(","));
     nodes.add(
-        SpringApplication.run(
-            VarveApplication.class,
-            "--spring.profiles.active=evm-dev",
-            "--varve.data-dir=" + directory.resolve("n" + node),
-            "--server.port=" + ports.get(node),
-            "--varve.cluster.enabled=true",
-            "--varve.cluster.election-timeout=3s",
-            "--varve.cluster.leader-lease=" + (node != 1),
-            "--varve.cluster.node-id=n" + node,
-            "--varve.cluster.members=" + members));
+        new SpringApplicationBuilder(VarveApplication.class)
+            .sources(sources)
+            .run(
+                "--spring.profiles.active=evm-dev",
+                "--varve.data-dir=" + directory.resolve("n" + node),
+                "--server.port=" + ports.get(node),
+                "--varve.cluster.enabled=true",
+                "--varve.cluster.election-timeout=3s",
+                "--varve.cluster.leader-lease=" + (node != 1),
+                "--varve.cluster.node-id=n" + node,
+                "--varve.cluster.members=" + members));
   }
 }
