@@ -2,6 +2,7 @@ package io.varve.config;
 
 import io.varve.backpressure.WriteAdmission;
 import io.varve.backpressure.WriteMonitorStats;
+import io.varve.checkpoint.StoreCopy;
 import io.varve.config.settings.LogProperties;
 import io.varve.config.settings.StoreProperties;
 import io.varve.jobs.CompactJob;
@@ -96,7 +97,9 @@ final class JobsConfiguration {
         storeManager,
         admission,
         store.toRules(),
-        List.of(store.dataDir(), log.directory(store.dataDir())),
+        StoreCopy.at(store.dataDir()) == null
+            ? List.of(store.dataDir(), log.directory(store.dataDir()))
+            : List.of(store.dataDir()), // a copy has no directory for its log
         spaceReclaimer,
         System::nanoTime);
   }

@@ -1,11 +1,13 @@
 package io.varve.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.VarveApplication;
 import io.varve.embedded.Options;
 import io.varve.embedded.Varve;
+import io.varve.jobs.WriteMonitor;
 import io.varve.web.Api;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,6 +59,9 @@ final class ServedCheckpointIT {
       try (var copy =
           start(checkpoint, logs, "--varve.backup.url=file:" + temp.resolve("bucket"))) {
         assertReadOnly(api(copy));
+      }
+      try (var copy = start(checkpoint)) {
+        assertThatCode(copy.getBean(WriteMonitor.class)::runOnce).doesNotThrowAnyException();
       }
       for (List<String> settings :
           List.of(
