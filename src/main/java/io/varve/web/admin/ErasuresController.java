@@ -243,8 +243,8 @@ final class ErasuresController {
           Erasure.Obstacle.Kind kind,
       @Schema(
               description =
-                  "The id of the hold, checkpoint or node, or of the store whose backup keeps the"
-                      + " data; otherwise omitted.",
+                  "The name of the queue, or the id of the hold, checkpoint or node, or of the"
+                      + " store whose backup keeps the data; otherwise omitted.",
               example = "3f2a9c01d4e5b678")
           @Nullable String name,
       @Schema(

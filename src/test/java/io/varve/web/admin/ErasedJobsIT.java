@@ -90,9 +90,15 @@ final class ErasedJobsIT {
         .containsExactly(0, 0, 0, 3);
     assertThat(new Api(port).get("/v1/queues/jobs?queue=gone/export&dead=true").body())
         .containsOnlyOnce("It was delayed until");
+    assertThat(waitedFor()).contains("gone/export").doesNotContain("kept/export");
     var _ = post("/v1/queues/requeue-all", queue);
+    assertThat(waitedFor()).doesNotContain("gone/export");
     assertThat(restore(checkpoint())).noneMatch(warning -> warning.contains("gone/export"));
     assertThat(claimAll("gone/export")).hasSize(3);
+  }
+
+  private List<String> waitedFor() {
+    return new Api(port).get("/v1/admin/erasures").json().findValuesAsString("name");
   }
 
   private JsonNode claimAll(String queue) {

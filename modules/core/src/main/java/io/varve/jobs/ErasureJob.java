@@ -7,15 +7,21 @@ import io.varve.model.api.StoreException;
 import io.varve.model.history.Erasure;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.Eraser;
+import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.schema.ErasureLedger;
 import io.varve.store.StoreManager;
 import io.varve.store.StoreSession;
 import io.varve.txn.coordination.Queues;
+import io.varve.txn.coordination.RestoredJobs;
 import io.varve.txn.options.TransactionOptions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -241,7 +247,7 @@ public final class ErasureJob implements Job<Long> {
 
   /**
    * Returns the unfinished and the last finished erasures, the newest first. Asks the other
-   * members.
+   * members. An erasure that a restore has undone is listed while its jobs are dead letters.
    */
   public List<Status> list() {
     Eraser eraser = stores.store().eraser();
@@ -249,9 +255,40 @@ public final class ErasureJob implements Job<Long> {
     Progress here = progressOf(eraser);
     Map<String, Long> others =
         cluster == null || erasures.isEmpty() ? Map.of() : cluster.reportsOfOthers();
-    return erasures.reversed().stream()
-        .map(erasure -> new Status(erasure, obstacles(erasure.revision(), here, others)))
+    return Stream.concat(
+            erasures.stream()
+                .map(erasure -> new Status(erasure, obstacles(erasure.revision(), here, others))),
+            withRestoredJobs(stores.store()))
+        .sorted(Comparator.comparingLong((Status status) -> status.erasure.revision()).reversed())
         .toList();
+  }
+
+  private static Stream<Status> withRestoredJobs(MvccStore store) {
+    List<Status> found = new ArrayList<>();
+    for (ErasureLedger.Known lost : new ErasureLedger(store.storage()).listLost()) {
+      var jobs = RestoredJobs.possiblyErased(store.coordination(), lost);
+      if (!jobs.isEmpty()) {
+        Instant restoredAt = Instant.ofEpochMilli(jobs.getFirst().timeMs());
+        found.add(
+            new Status(
+                new Erasure(lost.revision(), restoredAt, lost.range(), lost.upTo()),
+                jobs.stream()
+                    .limit(MAX_NAMED_QUEUES)
+                    .map(job -> obstacleOf(job.queue().text()))
+                    .toList()));
+      }
+    }
+    return found.stream();
+  }
+
+  private static Erasure.Obstacle obstacleOf(String queue) {
+    return new Erasure.Obstacle(
+        Erasure.Obstacle.Kind.QUEUE,
+        queue,
+        ("Queue %s has dead letters that a restore has brought back, and that may have been erased."
+                + " Remove all its jobs with varve erase NAME --all, or deliver them with varve"
+                + " queue requeue.")
+            .formatted(queue));
   }
 
   private static List<Erasure.Obstacle> obstacles(

@@ -34,11 +34,11 @@ public record ErasureInfo(
   /**
    * Something that keeps an erasure from completing.
    *
-   * @param kind {@code HOLD}, {@code CHECKPOINT}, {@code NODE}, {@code READER}, {@code BACKUP} or
-   *     {@code WORK}. A hold or a checkpoint blocks the erasure until that hold or checkpoint is
-   *     removed
-   * @param name the id of the hold, checkpoint or node, or of the store whose backup keeps the
-   *     data; null if the obstacle ends soon by itself
+   * @param kind {@code HOLD}, {@code CHECKPOINT}, {@code NODE}, {@code READER}, {@code BACKUP},
+   *     {@code QUEUE} or {@code WORK}. A hold or a checkpoint blocks the erasure until that hold or
+   *     checkpoint is removed
+   * @param name the name of the queue, the id of the hold, checkpoint or node, or of the store
+   *     whose backup keeps the data; null if the obstacle ends soon by itself
    * @param detail a description, for people, of the obstacle and of how it ends
    */
   public record Obstacle(String kind, @Nullable String name, String detail) {}

@@ -17,8 +17,8 @@ public record Erasure(long revision, Instant time, KeyRange range, long upTo) {
   /**
    * Something that still holds a copy of erased data, or may hold a copy.
    *
-   * @param name the id of the hold, checkpoint or node, or of the store whose backup keeps the
-   *     data; null if the obstacle ends soon by itself
+   * @param name the name of the queue, the id of the hold, checkpoint or node, or of the store
+   *     whose backup keeps the data; null if the obstacle ends soon by itself
    * @param detail a sentence that says what the obstacle is, and how it ends
    */
   public record Obstacle(Kind kind, @Nullable String name, String detail) {
@@ -34,6 +34,8 @@ public record Erasure(long revision, Instant time, KeyRange range, long upTo) {
       READER,
       /** The continuous backup, which has the data or lacks a part of the log. */
       BACKUP,
+      /** A queue whose erased jobs a restore has brought back as dead letters. */
+      QUEUE,
       /** Work of this node that ends by itself. */
       WORK
     }

@@ -18,6 +18,7 @@ import java.util.TreeSet;
  */
 public final class RestoredJobs {
   private static final int JOBS_PER_INGESTION = 10_000;
+  private static final int MAX_LISTED = 1_000;
   private static final String REASON =
       "A restore has brought this job back, and it may have been erased.";
 
@@ -48,6 +49,23 @@ public final class RestoredJobs {
       }
     }
     return names;
+  }
+
+  /**
+   * Returns the first dead letter of each queue in {@code table} that a lost erasure may have
+   * removed. Reads only the first dead letters of a queue, because restored jobs have the lowest
+   * ids.
+   */
+  public static List<Job> possiblyErased(CoordinationTable table, ErasureLedger.Known erasure) {
+    return table.scan(RowKeys.named(RowKeys.QUEUES, erasure.range()), MAX_LISTED).keySet().stream()
+        .map(row -> KeyRange.prefix(RowKeys.jobs(JobState.DEAD, RowKeys.nameOf(row))))
+        .flatMap(
+            dead ->
+                table.scan(dead, MAX_LISTED).entrySet().stream()
+                    .map(row -> Job.decode(JobState.DEAD, row.getKey(), row.getValue()))
+                    .filter(job -> erasure.follows(job.id().revision()))
+                    .limit(1))
+        .toList();
   }
 
   /** Returns whether the queue had a job in this state that the erasure may have removed. */
