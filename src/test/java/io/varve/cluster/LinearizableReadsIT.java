@@ -50,6 +50,7 @@ final class LinearizableReadsIT {
           Map.entry("diff", api -> api.get("/v1/diff?prefix=x&from=0")),
           Map.entry("log", api -> api.get("/v1/log?prefix=x")),
           Map.entry("timeline", api -> api.get("/v1/timeline?prefix=x")),
+          Map.entry("usage", api -> api.get("/v1/usage?prefix=x")),
           Map.entry(
               "empty revert", api -> api.post("/v1/revert", "{\"prefix\":\"y\",\"revision\":0}")),
           Map.entry("history", api -> api.get("/v1/history?key=x")),

@@ -232,6 +232,7 @@ final class AccessMatrixIT {
         Endpoint.of("POST", "/v1/queues/cancel", "{\"queue\":\"a\",\"id\":\"1\"}", WRITE),
         Endpoint.of("POST", "/v1/queues/requeue", "{\"queue\":\"a\",\"id\":\"1\"}", WRITE),
         Endpoint.of("GET", "/v1/timeline", "", DATA),
+        Endpoint.of("GET", "/v1/usage", "", DATA),
         Endpoint.of("POST", "/v1/revert", "{\"prefix\":\"none/\",\"revision\":0}", WRITE),
         Endpoint.of("POST", "/v1/revert", "{\"whole\":true,\"revision\":0,\"dryRun\":true}", DATA),
         Endpoint.of("GET", "/v1/conflicts/top", "", DATA),

@@ -72,6 +72,7 @@ final class DataApiBeansIT {
       historyBefore GET /v1/history?key=k
       diff GET /v1/diff?from={revision}
       timeline GET /v1/timeline
+      usage GET /v1/usage
       log GET /v1/log
       tags POST /v1/tags {"name":"a","prefix":"k"}
       tags GET /v1/tags
