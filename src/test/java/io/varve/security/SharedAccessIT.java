@@ -167,6 +167,18 @@ final class SharedAccessIT {
   }
 
   @Test
+  void prefixThatIsAName_opensItsFolderOnly() throws IOException {
+    succeed("root", "put", "payroll/ada", "1");
+    write(SETTINGS.replace("roles: [reader]", "roles: [reader], prefixes: [pay]"));
+
+    await().until(() -> run("leaver", "get", "payroll/ada").code() == 4);
+
+    assertThat(succeed("leaver", "ls")).isEqualTo("pay/\n");
+    assertThat(succeed("leaver", "ls", "pay")).contains("pay/limit");
+    assertThat(succeed("leaver", "scan")).contains("pay/limit").doesNotContain("payroll");
+  }
+
+  @Test
   void timeline_countsTheCommitsOfAllPrefixesOfTheTeam() {
     assertThat(
             new Api(port)
