@@ -143,7 +143,11 @@ final class AccessPropertyOfTwinsIT {
       return revision;
     }
 
-    /** Writes a key that the team reads, and reports on it, together with random hidden data. */
+    /**
+     * Writes a key that the team reads, and reports on it, together with random hidden data. The
+     * hidden key is never pruned, because a reader of a commit is told when the commit has lost
+     * keys.
+     */
     void changeTogether(String key, int value) {
       String hidden = pick(random, HIDDEN);
       String other =
@@ -151,7 +155,7 @@ final class AccessPropertyOfTwinsIT {
               random,
               List.of(
                   "",
-                  "," + put(hidden, value),
+                  "," + put("kept/" + value, value),
                   ",{'enqueue':{'queue':'%s','value':'v'}}".formatted(hidden)));
       post("/v1/txn", "{'success':[" + put(key, value) + other + "]}");
       post(

@@ -402,7 +402,11 @@ final class RetentionTest {
     open(RetentionPolicy.of(new Retention(1, MINUTE)));
     var kept = new Revision(write("kept"));
     var replaced = new Revision(write("replaced"));
-    write("replaced");
+    write("replaced", "config/a");
+    write("config/a");
+    var _ = store().eraser().order(CONFIG);
+    var _ = store().eraser().order(KeyRange.single(Key.of("replaced")));
+    store().eraser().removePendingVersions();
     pruneAfter(Duration.ofHours(1));
     var _ = trimLog();
 
