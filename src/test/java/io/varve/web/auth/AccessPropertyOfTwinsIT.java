@@ -26,6 +26,9 @@ import org.springframework.context.ConfigurableApplicationContext;
  * Tests that no response depends on data that its caller may not read. A team sends the same random
  * requests to two servers, on which its neighbor does different things. The servers are kept at the
  * same revision, so their responses may differ only in times and ids.
+ *
+ * <p>The team asks about no commit from before a prune, because the moment at which a server
+ * forgets such a commit depends on how much all callers write.
  */
 final class AccessPropertyOfTwinsIT {
   private static final int ROUNDS = TestSize.of("varve.access.rounds", 40, 200);
@@ -69,7 +72,11 @@ final class AccessPropertyOfTwinsIT {
           align(one, two);
         }
         for (int i = 0; i < REQUESTS; i++) {
-          Draft draft = i % 3 == 0 ? requests.next() : requests.beyondKeys(one.revision);
+          Draft draft =
+              i % 3 == 0 ? requests.next() : requests.beyondKeys(one.prunedTo, one.revision);
+          if (i % 3 == 0 && draft.path().startsWith("/v1/revisions/")) {
+            continue; // one of the first commits
+          }
           Response first = one.send(TEAM, draft);
           assertThat(two.describe(two.send(TEAM, draft)))
               .as("round %s: %s", round, draft)
@@ -105,6 +112,7 @@ final class AccessPropertyOfTwinsIT {
     private final Api api;
     private final Random random;
     private long revision;
+    private long prunedTo;
 
     Twin(Path data, long seed) {
       String tokens = "--varve.security.tokens.";
@@ -143,11 +151,7 @@ final class AccessPropertyOfTwinsIT {
       return revision;
     }
 
-    /**
-     * Writes a key that the team reads, and reports on it, together with random hidden data. The
-     * hidden key is never pruned, because a reader of a commit is told when the commit has lost
-     * keys.
-     */
+    /** Writes a key that the team reads, and reports on it, together with random hidden data. */
     void changeTogether(String key, int value) {
       String hidden = pick(random, HIDDEN);
       String other =
@@ -155,7 +159,7 @@ final class AccessPropertyOfTwinsIT {
               random,
               List.of(
                   "",
-                  "," + put("kept/" + value, value),
+                  "," + put(hidden, value),
                   ",{'enqueue':{'queue':'%s','value':'v'}}".formatted(hidden)));
       post("/v1/txn", "{'success':[" + put(key, value) + other + "]}");
       post(
@@ -181,6 +185,8 @@ final class AccessPropertyOfTwinsIT {
       post("/v1/admin/flush", "");
       if (time % 2 == 0) {
         post("/v1/admin/prune", "{'keepVersions':1,'keepAge':'PT0S'}");
+        prunedTo = readRevision();
+        post("/v1/batch", batch(put("a", 0)));
       }
     }
 

@@ -118,14 +118,15 @@ final class AccessRequests {
   }
 
   /**
-   * A request about commits up to {@code newest}, tags, jobs, locks or reports. It lists no needs,
-   * because it serves to compare responses.
+   * A request about commits above {@code prunedTo}, earlier states, tags, jobs, locks or reports.
+   * It lists no needs, because it serves to compare responses.
    */
-  Draft beyondKeys(long newest) {
+  Draft beyondKeys(long prunedTo, long newest) {
     long revision =
         random.nextBoolean()
             ? Math.max(1, newest - random.nextInt(6))
             : 1 + random.nextLong(newest);
+    long commit = revision > prunedTo ? revision : random.nextLong(prunedTo, newest) + 1;
     String prefix = random.nextBoolean() ? "b/" : prefix();
     String query = random.nextBoolean() ? "" : "prefix=" + prefix;
     String range = query.isEmpty() ? "" : ",'prefix':'" + prefix + "'";
@@ -135,9 +136,9 @@ final class AccessRequests {
       case 0, 1, 2, 3, 4 ->
           post(
               "/v1/revert",
-              "{'commit':%s,'dryRun':%s%s}".formatted(revision, random.nextInt(4) > 0, range));
-      case 5, 6 -> get("/v1/revisions/" + revision);
-      case 7, 8 -> get("/v1/revisions/" + revision + "/changes?" + query);
+              "{'commit':%s,'dryRun':%s%s}".formatted(commit, random.nextInt(4) > 0, range));
+      case 5, 6 -> get("/v1/revisions/" + commit);
+      case 7, 8 -> get("/v1/revisions/" + commit + "/changes?" + query);
       case 9 -> get("/v1/log?before=" + state + "&" + query);
       case 10 -> get("/v1/timeline?buckets=1&" + query);
       case 11 -> get("/v1/diff?prefix=" + prefix + "&from=" + state);
