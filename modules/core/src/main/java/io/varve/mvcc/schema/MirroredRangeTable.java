@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The ranges change with a {@link LogRecord.MirrorsChange}, which a flush turns into a row of
  * {@code meta}. Formats 3 and 4 store them in the <em>legacy form</em>: an idempotency record that
- * never expires. The legacy form applies only until the first log record of that kind.
+ * never expires. The legacy form applies only until the first log record of that kind. A start does
+ * not convert it, because that would raise the format of a store whose mirrors never change.
  */
 public final class MirroredRangeTable {
   private static final IdempotencyId LEGACY_ID = IdempotencyId.of("varve", "mirrored ranges");
