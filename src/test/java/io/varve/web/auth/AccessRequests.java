@@ -140,7 +140,7 @@ final class AccessRequests {
       case 5, 6 -> get("/v1/revisions/" + commit);
       case 7, 8 -> get("/v1/revisions/" + commit + "/changes?" + query);
       case 9 -> get("/v1/log?before=" + state + "&" + query);
-      case 10 -> get("/v1/timeline?buckets=1&" + query);
+      case 10 -> get((random.nextBoolean() ? "/v1/timeline?buckets=1&" : "/v1/usage?") + query);
       case 11 -> get("/v1/diff?prefix=" + prefix + "&from=" + state);
       case 12 -> get("/v1/entries?prefix=" + prefix + "&revision=" + state);
       case 13 -> get("/v1/tags?" + query + (random.nextBoolean() ? "&name=t" : ""));

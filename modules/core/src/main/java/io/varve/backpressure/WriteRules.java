@@ -169,9 +169,8 @@ public record WriteRules(
    * #lastReserveBytes space that stays for the others}.
    */
   public long capacityBytes(Reading reading) {
-    long compaction = reading.level0CompactionBytes() + reading.pendingBytes();
-    long left = reading.freeBytes() - reading.pendingBytes() - compaction;
     long reserve = reserveBytes(reading.diskBytes());
+    long left = reading.freeBytes() - claimedBytes(reading, reserve);
     long onDisk = left - reserve + reserve / OVERSHOOT;
     long inQuota =
         maxStoreBytes + maxStoreBytes / OVERSHOOT - reading.storeBytes() - reading.pendingBytes();

@@ -94,9 +94,21 @@ final class WriteRulesTest {
   @Test
   void capacityBytes_leavesSpaceForPendingWorkAndMostOfTheReserve() {
     assertThat(rules.capacityBytes(new Reading(6_875, DISK, 0, 0, 0, 0, 0, 0))).isEqualTo(2_000);
-    assertThat(rules.capacityBytes(new Reading(5_875, DISK, 1_000, 0, 4, 600, 0, 0)))
+    assertThat(rules.capacityBytes(new Reading(5_625, DISK, 1_000, 0, 4, 600, 0, 0)))
         .isEqualTo(800);
     assertThat(rules.capacityBytes(new Reading(5_000, DISK, 1_000, 0, 4, 9_000, 0, 0))).isZero();
+  }
+
+  @Test
+  void capacityBytes_isNeverZeroWithoutAnAlarm() {
+    for (long free = 0; free < 5_000; free += 10) {
+      for (long compaction = 0; compaction < 2_000; compaction += 100) {
+        Reading reading = new Reading(free, DISK, 100, 0, 4, compaction, 0, 0);
+        if (judge(reading).alarm() == Alarm.NONE) {
+          assertThat(rules.capacityBytes(reading)).as(reading.toString()).isPositive();
+        }
+      }
+    }
   }
 
   @Test
