@@ -382,13 +382,13 @@ abstract class MvccStoreContract extends CrashFixture {
                 .put(
                     ColumnFamily.META,
                     "format".getBytes(StandardCharsets.US_ASCII),
-                    new byte[] {0, 0, 0, 11}));
+                    new byte[] {0, 0, 0, 12}));
     crash();
 
     StoreException failure =
         StoreFailure.expect(
             ErrorCode.UNKNOWN_FORMAT, () -> open(settings(Durability.SYNC_ON_COMMIT)));
-    assertThat(failure.context()).containsEntry("found", 11).containsEntry("known", 10);
+    assertThat(failure.context()).containsEntry("found", 12).containsEntry("known", 11);
     StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, storage()::stats);
   }
 

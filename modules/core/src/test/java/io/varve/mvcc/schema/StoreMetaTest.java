@@ -47,7 +47,7 @@ final class StoreMetaTest {
     assertThat(meta.openOrCreate(ID)).isEqualTo(ID);
 
     assertThat(rows())
-        .containsExactly("format=0000000a", "store-id=" + hexOfText("0000000000abcdef"));
+        .containsExactly("format=0000000b", "store-id=" + hexOfText("0000000000abcdef"));
   }
 
   @Test
@@ -60,11 +60,11 @@ final class StoreMetaTest {
   @Test
   void openOrCreate_unknownFormat() {
     meta.openOrCreate(ID);
-    write(text("format"), hex("0000000b"));
+    write(text("format"), hex("0000000c"));
 
     assertThat(StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID)).context())
-        .containsEntry("found", 11)
-        .containsEntry("known", 10);
+        .containsEntry("found", 12)
+        .containsEntry("known", 11);
   }
 
   @ParameterizedTest
