@@ -102,9 +102,9 @@ final class BackupConfiguration {
       return NewStoreCheck.NONE;
     }
     BackupLocation location = backup.toSettings(checkpoints.uploadDirectory()).location();
-    return restoreMark -> {
-      if (restoreMark != null) {
-        requireNoSuccessor(location, restoreMark);
+    return restoreMarks -> {
+      if (!restoreMarks.isEmpty()) {
+        requireNoSuccessor(location, restoreMarks);
         return;
       }
       String doubt = doubtAboutNewStore(location);
@@ -123,10 +123,10 @@ final class BackupConfiguration {
   /**
    * Refuses a {@code varve.restore} that was left in the settings until the next loss of a disk.
    */
-  private static void requireNoSuccessor(BackupLocation backup, String restoreMark) {
+  private static void requireNoSuccessor(BackupLocation backup, List<String> restoreMarks) {
     List<StoreId> successors;
     try {
-      successors = backup.storesRestoredFrom(restoreMark);
+      successors = backup.storesRestoredFrom(restoreMarks);
     } catch (StoreException e) {
       logger.warn("Cannot check whether varve.restore was used before. {}", e.getMessage());
       return; // the loss of the bucket may be the reason for this restore
@@ -137,7 +137,7 @@ final class BackupConfiguration {
                   + " stores %s at %s, and this restore would lack them.")
               .formatted(successors, backup),
           "Set varve.restore (with the Helm chart, restore.from) to the store that was last in use;"
-              + " varve backup list shows the stores. To repeat the earlier restore, start once"
+              + " varve backup list shows the stores. To restore this backup anyway, start once"
               + " with varve.recovery.new-store=true.");
     }
   }

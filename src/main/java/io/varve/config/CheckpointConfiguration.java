@@ -108,6 +108,7 @@ final class CheckpointConfiguration {
         checkpoints,
         restores && backup == null ? store.checkpointToRestore() : null,
         restores ? backup : null,
+        backup,
         cluster,
         store.restoreIfEmpty(),
         store.recovery().acceptDataLoss());

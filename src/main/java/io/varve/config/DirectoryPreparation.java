@@ -14,6 +14,8 @@ import io.varve.store.DataDirectory;
 import io.varve.store.StoreOpener;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
 
@@ -24,6 +26,7 @@ import org.springframework.boot.diagnostics.FailureAnalyzedException;
  *
  * @param checkpointToRestore the checkpoint that replaces the store, or null
  * @param backupToRestore the backup that replaces the store, or null
+ * @param backupInSettings the backup that the settings name, even if it is not restored, or null
  * @param replication the replication of a store in a cluster, or null
  * @param restoresOnlyIfEmpty whether the restore applies only where no store exists
  * @param acceptDataLoss whether the store may leave its cluster while it awaits a repair
@@ -34,6 +37,7 @@ public record DirectoryPreparation(
     CheckpointService checkpoints,
     @Nullable String checkpointToRestore,
     @Nullable RestoreSource backupToRestore,
+    @Nullable RestoreSource backupInSettings,
     @Nullable LogReplication replication,
     boolean restoresOnlyIfEmpty,
     boolean acceptDataLoss) {
@@ -46,9 +50,10 @@ public record DirectoryPreparation(
     /**
      * Throws if the empty data directory must not become a new store.
      *
-     * @param restoreMark identifies the source of the new store, or null if the store is empty
+     * @param restoreMarks identify earlier restores of the new store's source; none for an empty
+     *     store
      */
-    void run(@Nullable String restoreMark);
+    void run(List<String> restoreMarks);
   }
 
   /**
@@ -78,8 +83,8 @@ public record DirectoryPreparation(
       if (!DataDirectory.hasStore(dataDirectory)) {
         newStore.run(
             backupToRestore == null
-                ? checkpointToRestore
-                : CheckpointService.markOf(backupToRestore));
+                ? Stream.ofNullable(checkpointToRestore).toList()
+                : CheckpointService.marksIfLeftOver(backupToRestore));
       } else if (restores) {
         requireIntendedRestore();
       }
@@ -97,6 +102,9 @@ public record DirectoryPreparation(
         checkpoints.restoreAtStart(checkpointToRestore);
       } else if (backupToRestore != null) {
         checkpoints.restoreAtStart(backupToRestore);
+      }
+      if (backupInSettings != null) {
+        checkpoints.completeMarks(backupInSettings);
       }
     }
     if (forceStandalone != null) {

@@ -10,6 +10,7 @@ import io.varve.web.Api;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,14 +56,16 @@ final class EmptyDiskIT {
   }
 
   @Test
-  void leftOverRestoreSetting_neverReplacesLaterWrites() {
+  void leftOverRestoreSetting_neverReplacesLaterWrites() throws Exception {
     String bucket = "file:" + temp.resolve("bucket");
     String backupUrl = "--varve.backup.url=" + bucket;
     String restore;
     String restoreTo;
+    String otherMoment;
     try (var context = start("first", backupUrl)) {
       restore = "--varve.restore=" + bucket + "/" + api(context).put("/v1/kv/a", "old").storeId();
       awaitBackup(context);
+      otherMoment = "--varve.restore-to=" + api(context).put("/v1/kv/b", "other").revision();
       restoreTo = "--varve.restore-to=" + api(context).put("/v1/kv/a", "restored").revision();
     }
     String successor;
@@ -77,6 +80,20 @@ final class EmptyDiskIT {
     assertThatThrownBy(() -> start("third", backupUrl, restore, restoreTo).close())
         .rootCause()
         .hasMessageContaining(successor);
+    assertThatThrownBy(() -> start("third", backupUrl, restore).close())
+        .as("an empty disk, after only the target was removed")
+        .rootCause()
+        .hasMessageContaining(successor);
+    try (var context = start("third", backupUrl, restore, otherMoment)) {
+      assertThat(api(context).get("/v1/kv/a").body()).isEqualTo("old");
+    }
+
+    // Version 0.5.0 wrote only the first line.
+    Path marks = temp.resolve("second/db/RESTORED");
+    List<String> lines = Files.readAllLines(marks);
+    Files.write(marks, lines.subList(0, 1));
+    start("second", restore, restoreTo, "--varve.restore-if-empty=true").close();
+    assertThat(Files.readAllLines(marks)).hasSize(2).isEqualTo(lines);
   }
 
   private static void awaitBackup(ConfigurableApplicationContext context) {

@@ -95,6 +95,7 @@ final class StoreFixture implements AutoCloseable, MvccListener {
             bound.checkpointToRestore(),
             null,
             null,
+            null,
             false,
             bound.recovery().acceptDataLoss())
         .run(opener);

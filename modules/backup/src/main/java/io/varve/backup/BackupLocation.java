@@ -179,13 +179,16 @@ public final class BackupLocation {
   }
 
   /**
-   * Returns the restorable stores that go back to the restore with this line in the file RESTORED.
-   * Throws {@code BACKUP_UNAVAILABLE}.
+   * Returns the restorable stores that go back to a restore with one of these lines in the file
+   * RESTORED. Throws {@code BACKUP_UNAVAILABLE}.
    */
-  public List<StoreId> storesRestoredFrom(String mark) {
+  public List<StoreId> storesRestoredFrom(List<String> marks) {
     try (ObjectStore objects = connect()) {
       return storeIds(objects)
-          .filter(store -> objects.list(store + "/" + BackupCatalog.RESTORED, "").containsKey(mark))
+          .filter(
+              store ->
+                  objects.list(store + "/" + BackupCatalog.RESTORED, "").keySet().stream()
+                      .anyMatch(marks::contains))
           .filter(store -> !BackupCheckpoint.listComplete(objects, store).isEmpty())
           .toList();
     }

@@ -97,6 +97,9 @@ public final class ContinuousBackup implements AutoCloseable {
     /** When this process last completed a checkpoint. */
     volatile Instant checkpointedAt = Instant.EPOCH;
 
+    /** Whether this process has uploaded the lines of its file RESTORED. */
+    volatile boolean hasRestoredMarks;
+
     /** Why nothing is written any more, or null. */
     volatile @Nullable String stopReason;
 
@@ -137,8 +140,8 @@ public final class ContinuousBackup implements AutoCloseable {
   }
 
   /**
-   * Uploads every commit that was acknowledged before this call, unless that fails. A follower only
-   * learns how far the backup reaches. Returns false after a failure.
+   * Uploads every commit that was acknowledged before this call, unless that fails. A follower
+   * uploads no commits, but learns how far the backup reaches. Returns false after a failure.
    */
   @CanIgnoreReturnValue
   public boolean uploadLog() {
@@ -156,6 +159,11 @@ public final class ContinuousBackup implements AutoCloseable {
             backup.isWriting = isWriting;
           }
           refreshErasures(store, backup);
+          // Only the node that has restored has the marks, and it may never lead. It waits for a
+          // checkpoint, because a first write would accept a directory that is not mounted.
+          if (!backup.hasRestoredMarks && !backup.uploader.catalog().checkpoints().isEmpty()) {
+            uploadRestoredMarks(backup);
+          }
         });
   }
 
@@ -257,12 +265,20 @@ public final class ContinuousBackup implements AutoCloseable {
     }
   }
 
-  private void uploadCheckpoint(MvccStore store, StoreBackup backup) throws InterruptedException {
-    // So that a start on an empty disk can tell that its varve.restore was left over.
+  /**
+   * Lets a start on an empty disk tell that its {@code varve.restore} was left over. A follower may
+   * upload the marks too, because they are empty objects that say nothing about the log.
+   */
+  private void uploadRestoredMarks(StoreBackup backup) {
     for (String mark : CheckpointService.restoredMarks(settings.dataDirectory())) {
       objects.create(
           backup.storeId + "/" + BackupCatalog.RESTORED + "/" + mark, ObjectStore.Content.EMPTY);
     }
+    backup.hasRestoredMarks = true;
+  }
+
+  private void uploadCheckpoint(MvccStore store, StoreBackup backup) throws InterruptedException {
+    uploadRestoredMarks(backup);
     // The log goes first, so that it reaches every complete checkpoint, and shows other content.
     BackupCheckpoint uploaded =
         checkpoints.upload(

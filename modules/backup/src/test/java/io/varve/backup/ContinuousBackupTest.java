@@ -80,6 +80,28 @@ final class ContinuousBackupTest {
   }
 
   @Test
+  void nodeThatHasRestored_uploadsItsMarksOnce_afterTheCheckpointOfAnotherLeader()
+      throws IOException {
+    source.start();
+    source.upload();
+    target.restore(source.location(), null);
+    Path marks = target.directory.resolve("db/RESTORED");
+    Path hidden = Files.move(marks, temp.resolve("RESTORED"));
+    target.upload(); // as a leader that has copied the store, and so lacks the file
+    target.close();
+    Files.move(hidden, marks);
+    target.leadership = _ -> false;
+    target.created.clear();
+
+    target.start();
+    target.upload();
+    target.upload();
+
+    assertThat(target.created)
+        .containsExactly(target.store().storeId() + "/restored/" + Files.readString(marks).strip());
+  }
+
+  @Test
   void backupOfAnIdleStore_staysCurrentWithOneHeartbeatObject() {
     source.start();
     source.upload();

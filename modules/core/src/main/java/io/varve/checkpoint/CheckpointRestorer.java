@@ -351,6 +351,21 @@ final class CheckpointRestorer {
     return new String(FileOperations.read(file), StandardCharsets.US_ASCII).strip();
   }
 
+  /** Replaces the file atomically. A failure is only logged, so that a full disk stops no start. */
+  void replaceMark(String mark) {
+    Path next = markFile().resolveSibling(RESTORED + ".tmp");
+    try {
+      disk.deleteTree(next);
+      disk.write(next, (mark + "\n").getBytes(StandardCharsets.US_ASCII));
+      disk.rename(next, markFile());
+      disk.sync(dataDirectory.resolve(DataDirectoryRestore.DATABASE));
+    } catch (StoreException e) {
+      log.warn(
+          "Cannot record varve.restore-to; remove it together with varve.restore. {}",
+          e.getMessage());
+    }
+  }
+
   Path markFile() {
     return dataDirectory.resolve(DataDirectoryRestore.DATABASE).resolve(RESTORED);
   }

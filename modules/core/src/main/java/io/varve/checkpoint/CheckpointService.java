@@ -514,8 +514,29 @@ public final class CheckpointService {
     return restorer.restore(source, markWith(lines), restorer.atStart());
   }
 
-  /** Returns the line that the file RESTORED gets for {@code source}. */
-  public static String markOf(RestoreSource source) {
+  /**
+   * Adds the line for the target of {@code source} if an earlier start has restored that source
+   * without writing the line, as version 0.5.0 did. Needs exclusive use of the data directory.
+   */
+  public void completeMarks(RestoreSource source) {
+    String whole = source.nameWithoutTarget();
+    List<String> marks = restoredMarks(settings.dataDirectory());
+    if (whole != null
+        && marks.contains(markOf(source))
+        && !marks.contains(markOfEarlierMoment(whole))) {
+      restorer.replaceMark(markWith(markOfEarlierMoment(whole)));
+    }
+  }
+
+  /**
+   * Returns the lines of the file RESTORED that show that {@code source} was left in the settings,
+   * either unchanged or without its target.
+   */
+  public static List<String> marksIfLeftOver(RestoreSource source) {
+    return List.of(markOf(source), markOfEarlierMoment(source.name()));
+  }
+
+  private static String markOf(RestoreSource source) {
     return markOf(source.name());
   }
 

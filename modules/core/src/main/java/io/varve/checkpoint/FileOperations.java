@@ -125,7 +125,7 @@ final class FileOperations {
     run("link", link, () -> Files.createLink(link, existing));
   }
 
-  /** Renames a directory atomically. The new name must not exist. */
+  /** Renames atomically. A file replaces its target; the new name of a directory must not exist. */
   void rename(Path from, Path to) {
     run("rename", from, () -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE));
   }
