@@ -15,7 +15,7 @@ import io.varve.store.StoreOpener;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
 
@@ -83,7 +83,7 @@ public record DirectoryPreparation(
       if (!DataDirectory.hasStore(dataDirectory)) {
         newStore.run(
             backupToRestore == null
-                ? Stream.ofNullable(checkpointToRestore).toList()
+                ? Optional.ofNullable(checkpointToRestore).stream().toList()
                 : CheckpointService.marksIfLeftOver(backupToRestore));
       } else if (restores) {
         requireIntendedRestore();

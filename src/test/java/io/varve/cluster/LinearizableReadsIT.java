@@ -144,7 +144,7 @@ final class LinearizableReadsIT {
   static final class ClockAhead {
     @Bean
     @Primary
-    static StoreClock clockAhead() {
+    StoreClock clockAhead() {
       return new StoreClock(() -> Instant.now().plus(Duration.ofHours(1)), System::nanoTime);
     }
   }

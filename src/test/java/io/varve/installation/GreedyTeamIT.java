@@ -81,8 +81,7 @@ final class GreedyTeamIT {
       await()
           .atMost(Duration.ofMinutes(3))
           .until(() -> send(request("PUT", "/v1/kv/pay/again", megabyte())) < 300);
-      String job = "{\"queue\":\"pay/large\",\"value\":\"%s\"}";
-      repeatUntilRefused(507, _ -> request("POST", "/v1/queues/add", job.formatted(megabyte())));
+      repeatUntilRefused(507, _ -> request("POST", "/v1/queues/add", largeJob()));
       assertThat(du(Account.PAY, "pay").getFirst()).startsWith("name: pay/large ");
     } finally {
       isOver.set(true);
@@ -124,6 +123,10 @@ final class GreedyTeamIT {
       }
       neighbor.getNow(null); // throws the error that the neighbor has seen
     }
+  }
+
+  private String largeJob() {
+    return "{\"queue\":\"pay/large\",\"value\":\"" + megabyte() + "\"}";
   }
 
   private String megabyte() {

@@ -3,6 +3,7 @@ package io.varve.migration;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.varve.log.LogIdentity;
 import io.varve.log.file.DiskLogDirectory;
@@ -78,7 +79,10 @@ final class LogFamilyMigrationTest {
 
       assertThat(storage.files())
           .noneMatch(file -> file.name().endsWith(".sst") && file.rows() == null);
-      assertThat(storage.unlistedFiles()).noneMatch(name -> name.endsWith(".sst"));
+      // RocksDB deletes the files on a background thread.
+      await()
+          .untilAsserted(
+              () -> assertThat(storage.unlistedFiles()).noneMatch(name -> name.endsWith(".sst")));
     }
     assertOpensAt(last);
   }

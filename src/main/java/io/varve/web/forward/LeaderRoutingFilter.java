@@ -238,7 +238,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
 
   /** A follower with a wrong clock would hide keys that have not expired, or show expired keys. */
   private boolean isServedLocally(boolean isFollowerRead) throws InterruptedException {
-    return isFollowerRead && !node.isClockSkewed()
+    return (isFollowerRead && !node.isClockSkewed())
         ? node.awaitCurrent()
         : node.awaitCurrentAsLeader();
   }

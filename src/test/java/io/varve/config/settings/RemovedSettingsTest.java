@@ -34,9 +34,12 @@ final class RemovedSettingsTest {
   private static final Pattern SOURCE = Pattern.compile("[^.]+|.*\\.(java|sh|py|ya?ml|tpl|md|txt)");
   private static final Set<String> NOT_SOURCES = Set.of("target", "node_modules", "reports");
 
-  /** The tests of what the server does with a removed setting. */
+  /**
+   * The tests of what the server does with a removed setting, and the script that runs earlier
+   * releases.
+   */
   private static final Set<String> EXEMPT =
-      Set.of("RemovedSettingsTest.java", "StartFailureIT.java");
+      Set.of("RemovedSettingsTest.java", "StartFailureIT.java", "make");
 
   @ParameterizedTest
   @ValueSource(

@@ -17,6 +17,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,7 +28,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -557,8 +557,8 @@ public final class CheckpointService {
   /** Returns the valid lines of the file RESTORED, which name what the starts have restored. */
   public static List<String> restoredMarks(Path dataDirectory) {
     String mark = CheckpointRestorer.markIn(dataDirectory);
-    return Stream.ofNullable(mark)
-        .flatMap(String::lines)
+    return Objects.requireNonNullElse(mark, "")
+        .lines()
         .filter(line -> CheckpointId.parse(line) != null || BACKUP_MARK.matcher(line).matches())
         .toList();
   }

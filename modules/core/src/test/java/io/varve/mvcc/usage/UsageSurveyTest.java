@@ -1,5 +1,6 @@
 package io.varve.mvcc.usage;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 import static org.assertj.core.data.Percentage.withPercentage;
@@ -179,10 +180,12 @@ final class UsageSurveyTest {
 
     assertThat(items.keySet()).containsExactly("c/", "a/", "b/");
     assertThat(items.get("b/")).isEqualTo(new Usage(5, 50, 0, 0, 0));
-    assertThat(items.get("a/").keys()).isCloseTo(180_000, withPercentage(10));
-    assertThat(items.get("a/").liveBytes()).isCloseTo(108_000_000, withPercentage(10));
-    assertThat(items.get("c/").liveBytes()).isEqualTo(600 * 100_007);
-    assertThat(items.get("c/").historyBytes()).isCloseTo(60_000_000, withPercentage(10));
+    Usage small = requireNonNull(items.get("a/"));
+    Usage large = requireNonNull(items.get("c/"));
+    assertThat(small.keys()).isCloseTo(180_000, withPercentage(10));
+    assertThat(small.liveBytes()).isCloseTo(108_000_000, withPercentage(10));
+    assertThat(large.liveBytes()).isEqualTo(600 * 100_007);
+    assertThat(large.historyBytes()).isCloseTo(60_000_000, withPercentage(10));
     assertThat(steps).as("reading all 228 MB would take a step for each MB").isLessThan(100);
   }
 
