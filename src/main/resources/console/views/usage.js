@@ -28,7 +28,7 @@ function row(name, {keys, liveBytes, historyBytes, jobs, jobBytes}) {
 function itemRow(item) {
   const name = ofJson(item.name);
   const label = keyName(name.slice(prefix.length) || name);
-  const isFolder = name.endsWith('/') && name !== prefix;
+  const isFolder = /[/:]$/.test(name) && name !== prefix;
   return row(isFolder ? html`<a class="cut" href=${folderLink(name)}>${label}</a>` : html`<span class="cut">${label}</span>`, item.usage);
 }
 
@@ -40,7 +40,7 @@ function reportView({total, items = [], more}) {
 }
 
 export function template() {
-  const parent = prefix.slice(0, prefix.slice(0, -1).lastIndexOf('/') + 1);
+  const parent = prefix.slice(0, -1).replace(/[^/:]*$/, '');
   const actions = html`
     ${prefix ? linkButton('Up', folderLink(parent), 'left') : nothing}
     ${button('Refresh', () => report.reload(), {iconName: 'refresh'})}`;

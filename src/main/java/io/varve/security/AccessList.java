@@ -67,11 +67,11 @@ public final class AccessList {
     return secrets;
   }
 
-  /** Returns each range that a token or a grant may write. */
-  public Set<KeyRange> writableRanges() {
+  /** Returns the keys that each token and each grant may write. */
+  public Set<KeyRanges> writableRanges() {
     return Stream.concat(
             tokens().stream().map(HashedToken::owner), grants.stream().map(JwtGrant::rights))
-        .flatMap(principal -> principal.of(Action.WRITE).ranges().stream())
+        .map(principal -> principal.of(Action.WRITE))
         .collect(Collectors.toSet());
   }
 

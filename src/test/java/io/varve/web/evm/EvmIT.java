@@ -76,8 +76,8 @@ final class EvmIT {
     settings.add("varve.evm.port", () -> free);
     addToken(settings, "writer", "writer", "evm/dev/");
     addToken(settings, "reader", "reader", "evm/dev/");
-    addToken(settings, "partial", "writer", "evm/dev/a");
-    addToken(settings, "root", "writer,admin", "e");
+    addToken(settings, "partial", "writer", "evm/dev/a*");
+    addToken(settings, "root", "writer,admin", "e*");
   }
 
   private static void addToken(

@@ -17,7 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** The command that shows which folders take the space of the store. */
 final class DiskUsageCommand {
   private static final List<String> COLUMNS =
-      List.of("name", "keys", "liveBytes", "historyBytes", "jobs", "jobBytes");
+      List.of("keys", "liveBytes", "historyBytes", "jobs", "jobBytes");
 
   private DiskUsageCommand() {}
 
@@ -37,33 +37,39 @@ final class DiskUsageCommand {
               defaultValue = "20",
               description = "Maximum number of folders, keys and queues (default: 20).")
           int limit) {
-    byte[] path = FolderLister.withSlash(KeyEscaping.read(folder == null ? "" : folder));
+    byte[] named = KeyEscaping.read(folder == null ? "" : folder);
+    boolean endsWithColon = named.length > 0 && named[named.length - 1] == ':';
+    byte[] path = endsWithColon ? named : FolderLister.withSlash(named);
     UsageReport report =
         context.client().admin().usage(path.length == 0 ? null : VarveKey.of(path), limit);
-    Stream<CommandOutput> items =
-        report.items().stream()
-            .map(
-                item ->
-                    row(
-                        CommandOutput.object().set("name", KeyEscaping.toJson(item.name().bytes())),
-                        item.usage()));
-    CommandOutput total = row(CommandOutput.object().put("total", true), report.total());
-    CommandOutput named = row(CommandOutput.object().put("name", "(total)"), report.total());
+    CommandOutput total = row("(total)", CommandOutput.object().put("total", true), report.total());
     context
         .printer()
         .table(
-            CommandOutput.header(COLUMNS),
-            Stream.concat(
-                items, Stream.of(new CommandOutput(total.json(), named.text(), named.pretty()))));
+            Stream.concat(Stream.of("NAME"), CommandOutput.header(COLUMNS).stream()).toList(),
+            Stream.concat(report.items().stream().map(DiskUsageCommand::row), Stream.of(total)));
   }
 
-  private static CommandOutput row(ObjectNode name, UsageReport.Usage usage) {
-    return CommandOutput.element(
-        name.put("keys", usage.keys())
+  private static CommandOutput row(UsageReport.Item item) {
+    byte[] name = item.name().bytes();
+    return row(
+        KeyEscaping.show(name),
+        CommandOutput.object().set("name", KeyEscaping.toJson(name)),
+        item.usage());
+  }
+
+  private static CommandOutput row(String name, ObjectNode json, UsageReport.Usage usage) {
+    ObjectNode numbers =
+        CommandOutput.object()
+            .put("keys", usage.keys())
             .put("liveBytes", usage.liveBytes())
             .put("historyBytes", usage.historyBytes())
             .put("jobs", usage.jobs())
-            .put("jobBytes", usage.jobBytes()),
-        COLUMNS);
+            .put("jobBytes", usage.jobBytes());
+    CommandOutput cells = CommandOutput.element(numbers, COLUMNS);
+    return new CommandOutput(
+        json.setAll(numbers),
+        "name: " + name + "  " + cells.text(),
+        () -> name + '\t' + cells.pretty().get());
   }
 }

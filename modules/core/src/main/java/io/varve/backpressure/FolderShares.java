@@ -5,19 +5,24 @@ import io.varve.log.Write;
 import io.varve.log.WriteSet;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.history.RangeMap;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  * store stops no other. Costs nothing until an alarm begins. Thread-safe.
  *
  * <p>The folder of a key or a queue is the narrowest range around it that the access rules grant
- * for writing. A team therefore gains nothing by moving to another prefix. Any other key belongs to
- * the prefix up to its first {@code /} or {@code :}, or else to the prefix of its first byte.
+ * for writing, together with the other ranges that the same callers may write. A team therefore
+ * gains nothing by moving to another prefix. Any other key belongs to the prefix up to its first
+ * {@code /} or {@code :}, or else to the prefix of its first byte.
  */
 public final class FolderShares {
   /*
@@ -40,9 +46,6 @@ public final class FolderShares {
 
   /** Bounds the heap and the work of a measurement. Granted folders are never left out. */
   private static final int MAX_FOLDERS = 256;
-
-  /** All folders together may grow by this many times the space that they leave for locks. */
-  private static final int MAX_TOTAL_GROWTH = 3;
 
   /** The size of a folder that was written during the alarm. */
   private static final class Size {
@@ -61,27 +64,28 @@ public final class FolderShares {
 
   /** One measurement of the store. */
   private record Measured(
-      Set<KeyRange> granted,
-      RangeMap<KeyRange> grantByKey,
+      Set<KeyRanges> rights,
+      Set<KeyRanges> granted,
+      RangeMap<KeyRanges> grantByKey,
       Predicate<Key> isLive,
       ToLongFunction<KeyRange> flushed,
-      Map<KeyRange, Long> unflushed,
+      Map<KeyRanges, Long> unflushed,
       long totalBytes) {
-    long bytesOf(KeyRange folder) {
-      return flushed.applyAsLong(folder) + unflushed.getOrDefault(folder, 0L);
+    long bytesOf(KeyRanges folder) {
+      return folder.ranges().stream().mapToLong(flushed).sum() + unflushed.getOrDefault(folder, 0L);
     }
   }
 
-  private volatile Supplier<Set<KeyRange>> grants = Set::of;
+  private volatile Supplier<Set<KeyRanges>> grants = Set::of;
 
   /** Null while there is no alarm. */
   private volatile @Nullable Measured measured;
 
   @GuardedBy("this")
-  private final Map<KeyRange, Size> sizes = new HashMap<>();
+  private final Map<KeyRanges, Size> sizes = new HashMap<>();
 
-  /** Sets the source of the ranges that callers may write. */
-  public void useGrants(Supplier<Set<KeyRange>> writable) {
+  /** Sets the source of the keys that each caller may write. */
+  public void useGrants(Supplier<Set<KeyRanges>> writable) {
     grants = writable;
   }
 
@@ -96,20 +100,21 @@ public final class FolderShares {
       ToLongFunction<KeyRange> flushed,
       Consumer<ObjLongConsumer<Key>> unflushed,
       Predicate<Key> isLive) {
-    Set<KeyRange> granted = grants.get();
+    Set<KeyRanges> rights = grants.get();
     Measured last = measured;
-    RangeMap<KeyRange> byKey =
-        last != null && last.granted.equals(granted) ? last.grantByKey : narrowestByKey(granted);
-    Map<KeyRange, Long> recent = new HashMap<>();
+    RangeMap<KeyRanges> byKey =
+        last != null && last.rights.equals(rights) ? last.grantByKey : narrowestByKey(rights);
+    Set<KeyRanges> granted = byKey.valuesIn(KeyRange.ALL).collect(Collectors.toSet());
+    Map<KeyRanges, Long> recent = new HashMap<>();
     unflushed.accept(
         (key, bytes) -> {
-          KeyRange folder = folderOf(key, byKey);
+          KeyRanges folder = folderOf(key, byKey);
           boolean isKept =
               recent.size() < MAX_FOLDERS || recent.containsKey(folder) || granted.contains(folder);
-          recent.merge(isKept ? folder : KeyRange.ALL, bytes, Long::sum);
+          recent.merge(isKept ? folder : KeyRanges.NONE, bytes, Long::sum);
         });
     long total = flushed.applyAsLong(KeyRange.ALL) + recent.values().stream().reduce(0L, Long::sum);
-    Measured now = new Measured(granted, byKey, isLive, flushed, recent, total);
+    Measured now = new Measured(rights, granted, byKey, isLive, flushed, recent, total);
     synchronized (this) {
       sizes.forEach(
           (folder, size) -> {
@@ -149,49 +154,59 @@ public final class FolderShares {
       return isCleanup;
     }
     List<Size> charged = new ArrayList<>();
-    for (KeyRange folder : keys.map(key -> folderOf(key, now.grantByKey)).distinct().toList()) {
-      if (sizes.size() >= MAX_FOLDERS
-          && !sizes.containsKey(folder)
-          && !now.granted.contains(folder)) {
+    for (KeyRanges folder : keys.map(key -> folderOf(key, now.grantByKey)).distinct().toList()) {
+      boolean isGranted = now.granted.contains(folder);
+      if (!isGranted && sizes.size() >= MAX_FOLDERS && !sizes.containsKey(folder)) {
         return false;
       }
       Size size = sizes.computeIfAbsent(folder, _ -> new Size(now.bytesOf(folder)));
-      double ofOthers = 1 - (double) size.bytes / Math.max(1, now.totalBytes);
-      if (size.growth() + bytes > leftBytes * (isCleanup ? 1 : ofOthers / 2)) {
+      double fraction = (1 - (double) size.bytes / Math.max(1, now.totalBytes)) / 2;
+      if (!isGranted && totalGrowth() + bytes > 2 * leftBytes) {
+        fraction /= MAX_FOLDERS; // a caller who may write anywhere finds ever new folders
+      }
+      if (size.growth() + bytes > leftBytes * (isCleanup ? 1 : fraction)) {
         return false;
       }
       charged.add(size);
-    }
-    long growth = sizes.values().stream().mapToLong(Size::growth).sum();
-    if (!charged.isEmpty() && !isCleanup && growth + bytes > MAX_TOTAL_GROWTH * leftBytes) {
-      return false;
     }
     charged.forEach(size -> size.bytes += bytes);
     return true;
   }
 
-  /** Maps each key to its narrowest grant, or to {@link KeyRange#ALL} if it has none. */
-  private static RangeMap<KeyRange> narrowestByKey(Set<KeyRange> granted) {
-    RangeMap<KeyRange> byKey = RangeMap.of(KeyRange.ALL);
-    Comparator<KeyRange> widestFirst =
-        Comparator.comparing(KeyRange::first)
-            .thenComparing(KeyRange::end, Comparator.nullsFirst(Comparator.<Key>reverseOrder()));
-    for (KeyRange range : granted.stream().sorted(widestFirst).toList()) {
-      byKey = byKey.update(range, _ -> range);
+  @GuardedBy("this")
+  private long totalGrowth() {
+    return sizes.values().stream().mapToLong(Size::growth).sum();
+  }
+
+  /** Maps each key to its granted folder, or to {@link KeyRanges#NONE} if it has none. */
+  private static RangeMap<KeyRanges> narrowestByKey(Set<KeyRanges> rights) {
+    Map<KeyRange, Set<KeyRanges>> writers =
+        new TreeMap<>(
+            Comparator.comparing(KeyRange::first)
+                .thenComparing(
+                    KeyRange::end, Comparator.nullsFirst(Comparator.<Key>reverseOrder())));
+    for (KeyRanges ofCaller : rights) {
+      ofCaller.ranges().stream()
+          .filter(range -> !range.equals(KeyRange.ALL))
+          .forEach(range -> writers.computeIfAbsent(range, _ -> new HashSet<>()).add(ofCaller));
+    }
+    Map<Set<KeyRanges>, KeyRanges> folders = new HashMap<>();
+    writers.forEach(
+        (range, callers) -> folders.merge(callers, KeyRanges.of(range), KeyRanges::union));
+    RangeMap<KeyRanges> byKey = RangeMap.of(KeyRanges.NONE);
+    for (Map.Entry<KeyRange, Set<KeyRanges>> widestFirst : writers.entrySet()) {
+      KeyRanges folder = Objects.requireNonNull(folders.get(widestFirst.getValue()));
+      byKey = byKey.update(widestFirst.getKey(), _ -> folder);
     }
     return byKey;
   }
 
-  private static KeyRange folderOf(Key key, RangeMap<KeyRange> grantByKey) {
-    KeyRange granted = grantByKey.get(key);
-    if (!granted.equals(KeyRange.ALL)) {
+  private static KeyRanges folderOf(Key key, RangeMap<KeyRanges> grantByKey) {
+    KeyRanges granted = grantByKey.get(key);
+    if (!granted.isEmpty()) {
       return granted;
     }
-    byte[] bytes = key.array();
-    int end = 1; // a leading separator, as in /registry/, ends no folder
-    while (end < bytes.length && bytes[end] != '/' && bytes[end] != ':') {
-      end++;
-    }
-    return KeyRange.prefix(Key.wrap(Arrays.copyOf(bytes, end < bytes.length ? end + 1 : 1)));
+    int length = key.folderLength(1); // a leading separator, as in /registry/, ends no folder
+    return KeyRanges.of(KeyRange.prefix(Key.wrap(Arrays.copyOf(key.array(), Math.max(1, length)))));
   }
 }

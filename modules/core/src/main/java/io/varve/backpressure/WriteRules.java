@@ -194,11 +194,11 @@ public record WriteRules(
    * quarter. The commit log does not count toward that size, because the log is trimmed during an
    * alarm. An eighth of the disk's reserve is kept for deletes alone.
    */
-  public long lastReserveBytes(Reading reading, long logBytes) {
+  public long lastReserveBytes(Reading reading, long transientBytes) {
     long reserve = reserveBytes(reading.diskBytes());
     long onDisk =
         (reading.freeBytes() - reading.pendingBytes() - threshold(reserve / 2, true)) / COPIES;
-    long dataBytes = reading.storeBytes() - logBytes + reading.pendingBytes();
+    long dataBytes = reading.storeBytes() - transientBytes + reading.pendingBytes();
     long inQuota = maxStoreBytes > 0 ? threshold(maxStoreBytes, true) - dataBytes : Long.MAX_VALUE;
     return Math.max(0, Math.min(onDisk, inQuota));
   }

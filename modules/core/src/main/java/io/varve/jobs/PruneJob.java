@@ -5,6 +5,7 @@ import io.varve.model.history.RangeMap;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.StoreCompaction;
 import io.varve.mvcc.StoreRetention;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.gc.PruneResult;
@@ -146,11 +147,12 @@ public final class PruneJob implements Job<PruneResult> {
   }
 
   /**
-   * The bytes that a compaction may free, which belong to pruned versions, removed idempotency
-   * records and removed expiry rows.
+   * The bytes that a compaction may free, which belong to pruned versions, finished jobs, removed
+   * idempotency records and removed expiry rows.
    */
   long removedBytes() {
-    return stats.work().bytes() + store.get().compaction().removedMetaBytes();
+    StoreCompaction compaction = store.get().compaction();
+    return stats.work().bytes() + compaction.finishedJobBytes() + compaction.removedMetaBytes();
   }
 
   /** All prunes since the start; a dry run does not count. */

@@ -156,8 +156,13 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
   private long capacityBytes(WriteAdmission.Policy policy, WriteRules.Reading reading) {
     StoreStatus status = lastStatus;
     return policy.admitted() == WriteAdmission.Admitted.DELETES
-        ? rules.lastReserveBytes(reading, status == null ? 0 : status.logBytes())
+        ? rules.lastReserveBytes(reading, status == null ? 0 : transientBytes(status))
         : rules.capacityBytes(reading);
+  }
+
+  /** Returns the bytes of the commit log, and of the files that a compaction has just replaced. */
+  private static long transientBytes(StoreStatus status) {
+    return status.logBytes() + status.engine().totalSstBytes() - status.engine().liveSstBytes();
   }
 
   /** The space of a disk. */

@@ -75,6 +75,19 @@ public final class Key implements Comparable<Key> {
     return Utf8.decode(bytes);
   }
 
+  /**
+   * Returns the length of the prefix that ends with the first {@code /} or {@code :} at or after
+   * the index {@code from}, or 0 if there is none.
+   */
+  public int folderLength(int from) {
+    for (int i = from; i < bytes.length; i++) {
+      if (bytes[i] == '/' || bytes[i] == ':') {
+        return i + 1;
+      }
+    }
+    return 0;
+  }
+
   @Override
   public int compareTo(Key other) {
     return Arrays.compareUnsigned(bytes, other.bytes);

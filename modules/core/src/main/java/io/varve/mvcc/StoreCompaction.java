@@ -77,4 +77,11 @@ public final class StoreCompaction {
   public long removedMetaBytes() {
     return idempotency.expiredBytes() + expiries.removedBytes();
   }
+
+  /**
+   * Returns the bytes of the finished jobs that flushes have deleted since the store was opened.
+   */
+  public long finishedJobBytes() {
+    return garbage.finishedJobBytes();
+  }
 }

@@ -6,6 +6,7 @@ import io.varve.log.Write;
 import io.varve.log.WriteSet;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.LimitErrors;
 import io.varve.model.Value;
 import io.varve.model.api.ErrorCode;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A full store has 100 MB, and 10 MB more to share. */
@@ -131,12 +133,8 @@ final class FolderSharesTest {
 
   @Test
   void team_gainsNothingByMovingToOtherFolders_norByARestart() {
-    Set<KeyRange> grants =
-        Set.of(
-            KeyRange.ALL,
-            KeyRange.prefix(Key.of("teams/")),
-            KeyRange.prefix(Key.of("teams/a/")),
-            KeyRange.prefix(Key.of("teams/b/")));
+    Set<KeyRanges> grants =
+        Set.of(KeyRanges.ALL, prefixes("teams/"), prefixes("teams/a/"), prefixes("teams/b/"));
     store("teams/a/old/key", 100);
 
     for (int start = 0; start < 3; start++) {
@@ -145,6 +143,24 @@ final class FolderSharesTest {
       assertThat(flood(i -> "teams/a/" + i + "/key")).isZero();
       assertThat(put("teams/b/key", 1_000)).isTrue();
     }
+  }
+
+  private static KeyRanges prefixes(String... prefixes) {
+    return KeyRanges.of(Stream.of(prefixes).map(Key::of).map(KeyRange::prefix).toList());
+  }
+
+  @Test
+  void prefixesOfOneTeam_areOneFolder_andASharedPrefixIsAnother() {
+    admission
+        .shares()
+        .useGrants(
+            () -> Set.of(prefixes("a1/", "a2/", "a3/", "shared/"), prefixes("b/", "shared/")));
+    store("a1/key", 50);
+    store("a2/key", 50);
+
+    assertThat(flood(i -> "a" + (1 + i % 3) + "/key")).isZero();
+    assertThat(put("shared/key", MB)).isTrue();
+    assertThat(put("b/key", MB)).isTrue();
   }
 
   @Test
@@ -157,10 +173,13 @@ final class FolderSharesTest {
   }
 
   @Test
-  void everNewFolders_leaveSpaceForLocksAndWorkers() {
+  void everNewFolders_leaveSpaceForTeams_smallWrites_andWorkers() {
+    admission.shares().useGrants(() -> Set.of(prefixes("team/")));
     store("a/big", 100);
 
-    assertThat(flood(i -> i + "/key")).isLessThan(8L * MB);
+    assertThat(flood(i -> i + "/key")).isLessThan(7L * MB);
+    assertThat(put("quiet/key", 1_000)).isTrue();
+    assertThat(put("team/key", MB)).isTrue();
     assertThat(finishJob("a/result", MB)).isTrue();
   }
 

@@ -26,6 +26,10 @@ import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.store.StoreManager;
 import io.varve.store.TestSessions;
+import io.varve.txn.StoreTransactionManager;
+import io.varve.txn.coordination.NewJob;
+import io.varve.txn.coordination.ResourceName;
+import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -199,6 +203,27 @@ final class HistoryUnderQuotaTest {
     }
 
     assertThat(historyAfterShortage(8 << 20)).isGreaterThan(5L * VALUE_BYTES);
+  }
+
+  @Test
+  void finishedJobs_areCompactedAwayAtOnce() {
+    StoreTransactionManager transactions = stores.current().transactions();
+    byte[] bytes = new byte[4 << 20];
+    random.nextBytes(bytes);
+    var job = new NewJob(new ResourceName("work"), Value.wrap(bytes, null), Duration.ZERO, null);
+    var _ =
+        transactions.execute(
+            TransactionOptions.DEFAULTS, view -> view.enqueue(job), _ -> List.of());
+    var _ = stores.store().flush();
+    var _ = transactions.coordinator().queues().purge(KeyRange.ALL);
+    var _ = stores.store().flush();
+
+    var reading = new WriteRules.Reading(1L << 30, 1L << 30, 0, bytes.length, 0, 0, 0, 0);
+    reclaimer.accept(new WriteMonitorStats(WriteRules.Verdict.OK, reading, 0, 0, 1));
+
+    assertThat(compactions).hasSize(1);
+    compactions.removeFirst().run();
+    assertThat(stores.store().storage().stats().liveSstBytes()).isLessThan(1 << 20);
   }
 
   @Test

@@ -49,7 +49,7 @@ final class UsageController {
       summary = "Estimate the size of each folder",
       description =
           "Lists the largest folders, keys and queues directly below a prefix. A folder ends with"
-              + " `/`. Only what the caller may read is counted. Sizes are bytes before"
+              + " `/` or `:`. Only what the caller may read is counted. Sizes are bytes before"
               + " compression, and the numbers of a large folder are estimated from samples.")
   @ApiParams.KeyEncoding
   @Parameter(

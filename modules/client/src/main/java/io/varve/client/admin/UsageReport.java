@@ -15,7 +15,8 @@ public record UsageReport(Usage total, List<Item> items, boolean more) {
   /**
    * A folder, or a single key or queue.
    *
-   * @param name the prefix of the folder, which ends with {@code /}, or else the whole name
+   * @param name the prefix of the folder, which ends with {@code /} or {@code :}, or else the whole
+   *     name
    * @param usage the contents of the item
    */
   public record Item(VarveKey name, Usage usage) {}

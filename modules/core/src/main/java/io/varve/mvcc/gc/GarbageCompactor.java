@@ -12,6 +12,7 @@ import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,8 @@ public final class GarbageCompactor {
 
   /** The deleted rows of locks and queues, which lie apart from the user keys. */
   private final CurrentGarbage finishedJobs;
+
+  private final AtomicLong finishedJobBytes = new AtomicLong();
 
   /** The value of {@link #removedMetaBytes} when the last compaction of {@code meta} began. */
   private volatile long compactedMetaBytes;
@@ -149,8 +152,14 @@ public final class GarbageCompactor {
 
   /** Counts the bytes of the rows of locks and queues that a flush has deleted. */
   public void addFinishedJobs(long bytes) {
+    finishedJobBytes.addAndGet(bytes);
     finishedJobs.add(
         new Range(bytes, CoordinationTable.lowerBound(), CoordinationTable.upperBound()));
+  }
+
+  /** Returns all bytes that {@link #addFinishedJobs} has counted since the store was opened. */
+  public long finishedJobBytes() {
+    return finishedJobBytes.get();
   }
 
   /** Stores the count, so that a restart does not forget it. */

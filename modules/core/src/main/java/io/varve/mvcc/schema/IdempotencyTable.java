@@ -83,6 +83,9 @@ public final class IdempotencyTable {
   /** How long a node may be away and still follow an order. */
   private static final Duration DROP_ORDER_KEEP = Duration.ofDays(1);
 
+  /** Roughly the size of the record with the outcome of a transaction. */
+  private static final int OUTCOME_BYTES = 256;
+
   private final StorageService storage;
   private final InstantSource clock;
   private final InstantSource expiryClock;
@@ -280,6 +283,22 @@ public final class IdempotencyTable {
   }
 
   /**
+   * Returns whether {@code account}, which is not of slots, may add a record although it will also
+   * store the outcomes of {@code open} transactions.
+   */
+  public boolean hasCapacityBeside(IdempotencyAccount account, long open) {
+    return hasCount(account, limits.maxCount(), open)
+        && hasBytes(account, limits.maxBytes(), open * OUTCOME_BYTES);
+  }
+
+  /** Throws {@code STORE_UNAVAILABLE} unless {@link #hasCapacityBeside} holds. */
+  public void requireCapacityBeside(IdempotencyAccount account, long open) {
+    if (!hasCapacityBeside(account, open)) {
+      throw full(account);
+    }
+  }
+
+  /**
    * Throws as {@link #requireCapacity} does, but leaves a quarter of the bytes to small idempotency
    * records.
    */
@@ -303,19 +322,27 @@ public final class IdempotencyTable {
   }
 
   private boolean hasCount(IdempotencyAccount account, long limit) {
+    return hasCount(account, limit, 0);
+  }
+
+  private boolean hasCount(IdempotencyAccount account, long limit, long promised) {
     return CallerShare.allows(
         account.isAnonymous(),
-        used(account.isOfSlots()).count(),
+        used(account.isOfSlots()).count() + promised,
         limit,
-        () -> accounts.count(account) + recentAccounts.count(account));
+        () -> accounts.count(account) + recentAccounts.count(account) + promised);
   }
 
   private boolean hasBytes(IdempotencyAccount account, long limit) {
+    return hasBytes(account, limit, 0);
+  }
+
+  private boolean hasBytes(IdempotencyAccount account, long limit, long promised) {
     return CallerShare.allows(
         account.isAnonymous(),
-        used(account.isOfSlots()).bytes(),
+        used(account.isOfSlots()).bytes() + promised,
         limit,
-        () -> accounts.bytes(account) + recentAccounts.bytes(account));
+        () -> accounts.bytes(account) + recentAccounts.bytes(account) + promised);
   }
 
   /** Returns the total of the slots, or the total of all other records. */

@@ -29,13 +29,10 @@ final class FolderTotals {
 
   /** Returns the range of the item to which a key belongs. */
   KeyRange itemOf(Key key) {
-    byte[] bytes = key.array();
-    for (int i = prefixBytes; i < bytes.length; i++) {
-      if (bytes[i] == '/') {
-        return KeyRange.prefix(Key.wrap(Arrays.copyOf(bytes, i + 1)));
-      }
-    }
-    return KeyRange.single(key);
+    int length = key.folderLength(prefixBytes);
+    return length == 0
+        ? KeyRange.single(key)
+        : KeyRange.prefix(Key.wrap(Arrays.copyOf(key.array(), length)));
   }
 
   /** Adds to the total, and to {@code item} unless that is null. */

@@ -102,7 +102,10 @@ final class TableSampler {
           item = totals.itemOf(key);
         }
         if (sample.isFull()) {
-          skip(sample, item, isWithinItems ? table.to(item.intersection(range)) : end);
+          skip(
+              sample,
+              item,
+              isWithinItems ? table.to(folderOf(sample, item).intersection(range)) : end);
           return true;
         }
         Usage usage = usageOf(rows, key, !key.equals(previous));
@@ -118,6 +121,20 @@ final class TableSampler {
   private Usage usageOf(StorageIterator row, Key key, boolean isFirstOfKey) {
     Usage usage = table.usageOf(storage, row, key, isFirstOfKey);
     return usage.keys() > 0 && deleted.contains(key) ? Usage.ofHistory(usage.liveBytes()) : usage;
+  }
+
+  /** Returns the deepest folder of an item that has the whole sample, since its rows are alike. */
+  private KeyRange folderOf(Sample sample, KeyRange item) {
+    Key first = table.keyOf(sample.first);
+    Key last = table.keyOf(next);
+    KeyRange folder = item;
+    for (int length = first.folderLength(item.first().length());
+        length > 0;
+        length = first.folderLength(length)) {
+      KeyRange deeper = KeyRange.prefix(Key.wrap(Arrays.copyOf(first.array(), length)));
+      folder = deeper.contains(last) ? deeper : folder;
+    }
+    return folder;
   }
 
   /** Lets the sample stand for the rows from {@link #next} on, if that saves work. */

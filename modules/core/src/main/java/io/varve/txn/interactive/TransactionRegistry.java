@@ -222,15 +222,20 @@ public final class TransactionRegistry {
   private boolean admitOutcome(String owner, boolean isNumbered) {
     IdempotencyTable table = store.idempotency();
     IdempotencyAccount requests = table.requestsOf(owner);
+    // The owner's share counts their open transactions too, which matters only near the limit.
+    long promised =
+        owner.isEmpty() || table.hasCapacityBeside(requests, open.size())
+            ? 0
+            : openOf(owner).count();
     if (!isNumbered) {
-      table.requireCapacity(requests);
+      table.requireCapacityBeside(requests, promised);
       return false;
     }
     IdempotencyAccount slots = table.slotsOf(owner);
     if (!table.hasSlotForCommit(slots)) {
       table.requireCapacity(slots);
     }
-    return !table.hasCapacity(requests);
+    return !table.hasCapacityBeside(requests, promised);
   }
 
   /**

@@ -190,6 +190,17 @@ final class UsageSurveyTest {
   }
 
   @Test
+  void fewLargeValues_afterManySmallKeysOfTheSameItem_areCounted() {
+    load(140_000, i -> "pay/accounts/" + (1_000_000 + i), 600);
+    load(40, i -> "pay/uploads:" + i, 1_000_000);
+
+    assertThat(survey(null, KeyRanges.ALL).total().liveBytes())
+        .isCloseTo(140_000 * 621 + 40_000_000, withPercentage(10));
+    assertThat(items(survey("pay/", KeyRanges.ALL)).keySet())
+        .containsExactly("pay/accounts/", "pay/uploads:");
+  }
+
+  @Test
   void largestOfVeryManyFolders_isFound() {
     load(10_000, i -> "users/" + i + "/name", 10);
     load(1, _ -> "users/5000/photo", 50_000);

@@ -642,6 +642,21 @@ final class TransactionRegistryTest {
   }
 
   @Test
+  void openTransactions_countTowardTheShareOfIdempotencyRecords() {
+    start(
+        ControlledManager.in(directory, state).on(logs).with(new IdempotencyLimits(20, 1 << 20)),
+        SETTINGS);
+    for (int i = 0; i < 18; i++) {
+      var _ = registry.begin("pay", SERIALIZABLE, ReadPoint.LATEST, false);
+    }
+
+    StoreFailure.expect(
+        ErrorCode.STORE_UNAVAILABLE,
+        () -> registry.begin("pay", SERIALIZABLE, ReadPoint.LATEST, false));
+    assertThat(registry.begin("web", SERIALIZABLE, ReadPoint.LATEST, false).id()).isNotEmpty();
+  }
+
+  @Test
   void begin_oneOwnerLeavesRoomForOthers() {
     start(
         ControlledManager.in(directory, state).with(new TransactionLimits(16, 64, 20, 256, 20)),
