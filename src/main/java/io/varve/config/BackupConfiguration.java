@@ -93,12 +93,7 @@ final class BackupConfiguration {
       CheckpointSettings checkpoints,
       @Nullable ClusterSettings member,
       InstantSource clock) {
-    if (!backup.isEnabled()) {
-      return NewStoreCheck.NONE;
-    } else if (store.recovery().newStore()) {
-      logger.warn(
-          "varve.recovery.new-store is true. Remove the setting after this start, or the server"
-              + " will start without its data after the loss of its disk");
+    if (!backup.isEnabled() || store.recovery().acceptDataLoss()) {
       return NewStoreCheck.NONE;
     }
     BackupLocation location = backup.toSettings(checkpoints.uploadDirectory()).location();
@@ -115,7 +110,8 @@ final class BackupConfiguration {
             "If the store is on another disk, mount that disk or correct varve.data-dir. If the"
                 + " store is lost, set varve.restore to the URL of its backup, as"
                 + " docs/operate/backup.md describes; with the Helm chart, set restore.from. To"
-                + " begin with an empty store, start once with varve.recovery.new-store=true.");
+                + " begin with an empty store, start once with"
+                + " varve.recovery.accept-data-loss=true.");
       }
     };
   }
@@ -138,7 +134,7 @@ final class BackupConfiguration {
               .formatted(successors, backup),
           "Set varve.restore (with the Helm chart, restore.from) to the store that was last in use;"
               + " varve backup list shows the stores. To restore this backup anyway, start once"
-              + " with varve.recovery.new-store=true.");
+              + " with varve.recovery.accept-data-loss=true.");
     }
   }
 

@@ -282,7 +282,7 @@ final class S3BackupIT {
   void server_outlastsAnUnusableBucketAndIsRestoredFromIt() throws Exception {
     String url = "s3://late/store";
     String[] unchecked =
-        Stream.concat(Stream.of(backupTo(url)), Stream.of("--varve.recovery.new-store=true"))
+        Stream.concat(Stream.of(backupTo(url)), Stream.of("--varve.recovery.accept-data-loss=true"))
             .toArray(String[]::new);
     try (var proxy = new CuttingProxy(s3().port());
         var source = start("source", S3Server.SECRET_KEY, proxy.endpoint(), unchecked);

@@ -50,7 +50,7 @@ final class EmptyDiskIT {
     try (var context = start("empty", backupUrl, "--varve.restore=" + bucket)) {
       assertThat(api(context).get("/v1/kv/users/42").body()).isEqualTo("Ada");
     }
-    try (var context = start("new", backupUrl, "--varve.recovery.new-store=true")) {
+    try (var context = start("new", backupUrl, "--varve.recovery.accept-data-loss=true")) {
       assertThat(api(context).get("/v1/kv/users/42").status()).isEqualTo(404);
     }
   }

@@ -330,16 +330,13 @@ public record StoreProperties(
    * Settings for starting after a crash or a loss of data.
    *
    * @param acceptDataLoss whether the store accepts writes although durable commits are missing
-   *     from it, or although it is waiting for a repair from its cluster
+   *     from it, or although it is waiting for a repair from its cluster. An empty data directory
+   *     then becomes a new store although the continuous backup has a store or cannot be read
    * @param leaveCluster whether a node may start as a standalone store although its cluster has
    *     other members; its store then gets a new id, as after a restore
-   * @param newStore whether an empty data directory becomes a new store although the continuous
-   *     backup has a store or cannot be read
    */
   public record Recovery(
-      @DefaultValue("false") boolean acceptDataLoss,
-      @DefaultValue("false") boolean leaveCluster,
-      @DefaultValue("false") boolean newStore) {}
+      @DefaultValue("false") boolean acceptDataLoss, @DefaultValue("false") boolean leaveCluster) {}
 
   /** The checkpoint to restore before the store opens, or null. */
   public @Nullable String checkpointToRestore() {
