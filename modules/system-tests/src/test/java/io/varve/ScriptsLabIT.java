@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 final class ScriptsLabIT {
   private static final Logger log = LoggerFactory.getLogger(ScriptsLabIT.class);
 
-  /** The last commit of version 0.4.0. */
-  private static final String PREVIOUS_VERSION = "2f3fd2e3";
+  /** The last commit of version 0.5.0. */
+  private static final String PREVIOUS_VERSION = "fbab819b";
 
   private static final String JAR = System.getProperty("varve.server.jar");
   private static final Duration PATIENCE = Duration.ofHours(2);
