@@ -161,7 +161,11 @@ final class EraseIT {
             () ->
                 secret.filesIn(home(0)).stream()
                     .allMatch(file -> file.toString().contains(checkpoint)));
-    assertThat(run(0, "erasures").out()).contains("state: pending", checkpoint);
+    // The checkpoint is named once the restarted node has checked its own files.
+    await()
+        .atMost(ServerProcess.PATIENCE)
+        .untilAsserted(
+            () -> assertThat(run(0, "erasures").out()).contains("state: pending", checkpoint));
     assertThat(run(0, "checkpoint rm " + checkpoint).code()).isZero();
     CommandLineRunner.Ended backedUp = run(0, "erase secrets/stripe --yes");
     assertThat(backedUp.out()).contains("state: pending", "until about", "keep-age=0s");
