@@ -151,7 +151,7 @@ final class MembersFileIT {
     start(1, settings);
     var waiting =
         CompletableFuture.supplyAsync(() -> start(0, settings), Thread::startVirtualThread);
-    await().atMost(PATIENCE).until(() -> output.getAll().contains("The restore waits"));
+    await().atMost(PATIENCE).until(() -> output.getAll().contains("The start waits"));
     assertThat(temp.resolve("n0/db/CURRENT")).as("before all nodes respond").doesNotExist();
     var third = start(2, settings);
     var first = waiting.join();
