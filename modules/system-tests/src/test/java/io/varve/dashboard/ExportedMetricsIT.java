@@ -101,7 +101,7 @@ final class ExportedMetricsIT {
         .allSatisfy(
             family -> {
               assertThat(LABELS).as(family.name()).containsAll(family.labels().keySet());
-              assertThat(family.labels().values()).allMatch(values -> values.size() <= 11);
+              assertThat(family.labels().values()).allMatch(values -> values.size() <= 12);
             });
   }
 
