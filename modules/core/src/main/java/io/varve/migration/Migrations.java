@@ -2,11 +2,17 @@ package io.varve.migration;
 
 import io.varve.model.api.StoreException;
 import io.varve.mvcc.MvccSettings;
+import io.varve.mvcc.schema.StoreFormat;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.storage.ColumnFamily;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import java.time.InstantSource;
 
 /** The migrations that run before a store is opened. */
 public final class Migrations {
+  /** The lowest format of a migrated store, which is the newest format that Varve 0.5.0 reads. */
+  private static final int FORMAT = 10;
+
   private Migrations() {}
 
   /**
@@ -17,6 +23,11 @@ public final class Migrations {
       RocksDbStorageService storage, MvccSettings settings, InstantSource clock) {
     try {
       new LogFamilyMigration(storage).run(settings, clock);
+      var meta = new StoreMeta(storage);
+      if (meta.storeId() != null) {
+        StoreFormat.require(storage.get(ColumnFamily.META, StoreFormat.key()));
+        new StoreFormat(meta).raiseTo(FORMAT);
+      }
       return storage;
     } catch (RuntimeException | Error e) {
       storage.close();
