@@ -93,25 +93,25 @@ final class BackupConfiguration {
       CheckpointSettings checkpoints,
       @Nullable ClusterSettings member,
       InstantSource clock) {
-    if (!backup.isEnabled() || store.recovery().acceptDataLoss()) {
+    if (!backup.isEnabled()) {
       return NewStoreCheck.NONE;
     }
+    Path directory = store.dataDir().toAbsolutePath().normalize();
+    Path marker = directory.resolve(DataDirectory.NEW_STORE);
     BackupLocation location = backup.toSettings(checkpoints.uploadDirectory()).location();
     return restoreMarks -> {
       if (!restoreMarks.isEmpty()) {
-        requireNoSuccessor(location, restoreMarks);
+        requireNoSuccessor(location, restoreMarks, marker);
         return;
       }
       String doubt = doubtAboutNewStore(location);
       if (doubt != null && (member == null || BootstrapPreflight.awaitNewCluster(member, clock))) {
         throw new FailureAnalyzedException(
-            "The data directory %s has no store, and %s"
-                .formatted(store.dataDir().toAbsolutePath().normalize(), doubt),
+            "The data directory %s has no store, and %s".formatted(directory, doubt),
             "If the store is on another disk, mount that disk or correct varve.data-dir. If the"
                 + " store is lost, set varve.restore to the URL of its backup, as"
                 + " docs/operate/backup.md describes; with the Helm chart, set restore.from. To"
-                + " begin with an empty store, start once with"
-                + " varve.recovery.accept-data-loss=true.");
+                + " begin with an empty store, create the empty file %s.".formatted(marker));
       }
     };
   }
@@ -119,7 +119,8 @@ final class BackupConfiguration {
   /**
    * Refuses a {@code varve.restore} that was left in the settings until the next loss of a disk.
    */
-  private static void requireNoSuccessor(BackupLocation backup, List<String> restoreMarks) {
+  private static void requireNoSuccessor(
+      BackupLocation backup, List<String> restoreMarks, Path marker) {
     List<StoreId> successors;
     try {
       successors = backup.storesRestoredFrom(restoreMarks);
@@ -133,8 +134,8 @@ final class BackupConfiguration {
                   + " stores %s at %s, and this restore would lack them.")
               .formatted(successors, backup),
           "Set varve.restore (with the Helm chart, restore.from) to the store that was last in use;"
-              + " varve backup list shows the stores. To restore this backup anyway, start once"
-              + " with varve.recovery.accept-data-loss=true.");
+              + " varve backup list shows the stores. To restore this backup anyway, create the"
+              + " empty file %s.".formatted(marker));
     }
   }
 

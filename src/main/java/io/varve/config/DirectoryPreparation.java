@@ -80,12 +80,14 @@ public record DirectoryPreparation(
         forceStandalone = new ForceStandalone(check.raftDirectory());
       }
       restores = willRestore();
-      if (!DataDirectory.hasStore(dataDirectory)) {
+      boolean isRequested = DataDirectory.takeNewStoreMarker(dataDirectory);
+      boolean hasStore = DataDirectory.hasStore(dataDirectory);
+      if (!hasStore && !isRequested) {
         newStore.run(
             backupToRestore == null
                 ? Optional.ofNullable(checkpointToRestore).stream().toList()
                 : CheckpointService.marksIfLeftOver(backupToRestore));
-      } else if (restores) {
+      } else if (hasStore && restores) {
         requireIntendedRestore();
       }
       if (!restores) {

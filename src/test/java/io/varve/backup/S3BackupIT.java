@@ -281,12 +281,13 @@ final class S3BackupIT {
   @Tag("smoke")
   void server_outlastsAnUnusableBucketAndIsRestoredFromIt() throws Exception {
     String url = "s3://late/store";
-    String[] unchecked =
-        Stream.concat(Stream.of(backupTo(url)), Stream.of("--varve.recovery.accept-data-loss=true"))
-            .toArray(String[]::new);
+    for (String name : List.of("source", "stranger")) {
+      Path data = Files.createDirectories(directory.resolve(name).resolve("data"));
+      Files.createFile(data.resolve("NEW_STORE"));
+    }
     try (var proxy = new CuttingProxy(s3().port());
-        var source = start("source", S3Server.SECRET_KEY, proxy.endpoint(), unchecked);
-        var stranger = start("stranger", WRONG_SECRET, s3().endpoint(), unchecked);
+        var source = start("source", S3Server.SECRET_KEY, proxy.endpoint(), backupTo(url));
+        var stranger = start("stranger", WRONG_SECRET, s3().endpoint(), backupTo(url));
         S3Client admin = s3().client()) {
       assertUnusable(stranger.awaitStarted(), "Check the credentials");
       assertUnusable(source.awaitStarted(), "Create the bucket late");

@@ -32,7 +32,7 @@ final class EmptyDiskIT {
   }
 
   @Test
-  void backupWithAStore_allowsOnlyARestoreOrARequestedNewStore() {
+  void backupWithAStore_allowsOnlyARestoreOrARequestedNewStore() throws Exception {
     String bucket = "file:" + temp.resolve("bucket");
     String backupUrl = "--varve.backup.url=" + bucket;
     String storeId;
@@ -41,8 +41,9 @@ final class EmptyDiskIT {
       awaitBackup(context);
     }
 
-    for (int attempt = 0; attempt < 2; attempt++) {
-      assertThatThrownBy(() -> start("empty", backupUrl).close())
+    for (boolean isLeftOn : List.of(false, true)) {
+      String acceptLoss = "--varve.recovery.accept-data-loss=" + isLeftOn;
+      assertThatThrownBy(() -> start("empty", backupUrl, acceptLoss).close())
           .rootCause()
           .hasMessageContaining(storeId);
     }
@@ -50,9 +51,11 @@ final class EmptyDiskIT {
     try (var context = start("empty", backupUrl, "--varve.restore=" + bucket)) {
       assertThat(api(context).get("/v1/kv/users/42").body()).isEqualTo("Ada");
     }
-    try (var context = start("new", backupUrl, "--varve.recovery.accept-data-loss=true")) {
+    Path marker = Files.createFile(Files.createDirectory(temp.resolve("new")).resolve("NEW_STORE"));
+    try (var context = start("new", backupUrl)) {
       assertThat(api(context).get("/v1/kv/users/42").status()).isEqualTo(404);
     }
+    assertThat(marker).doesNotExist();
   }
 
   @Test
@@ -86,6 +89,11 @@ final class EmptyDiskIT {
         .hasMessageContaining(successor);
     try (var context = start("third", backupUrl, restore, otherMoment)) {
       assertThat(api(context).get("/v1/kv/a").body()).isEqualTo("old");
+    }
+
+    Files.createFile(Files.createDirectory(temp.resolve("fourth")).resolve("NEW_STORE"));
+    try (var context = start("fourth", backupUrl, restore, restoreTo)) {
+      assertThat(api(context).get("/v1/kv/a").body()).isEqualTo("restored");
     }
 
     // Version 0.5.0 wrote only the first line.

@@ -330,8 +330,7 @@ public record StoreProperties(
    * Settings for starting after a crash or a loss of data.
    *
    * @param acceptDataLoss whether the store accepts writes although durable commits are missing
-   *     from it, or although it is waiting for a repair from its cluster. An empty data directory
-   *     then becomes a new store although the continuous backup has a store or cannot be read
+   *     from it, or although it is waiting for a repair from its cluster
    * @param leaveCluster whether a node may start as a standalone store although its cluster has
    *     other members; its store then gets a new id, as after a restore
    */

@@ -28,6 +28,12 @@ import org.slf4j.LoggerFactory;
 public final class DataDirectory {
   private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
 
+  /**
+   * The file by which an operator allows a new store although the backup has a store. Unlike a
+   * setting, the file cannot stay for the next loss of the disk.
+   */
+  public static final String NEW_STORE = "NEW_STORE";
+
   private static final Set<String> STORE_NAMES =
       Set.of("db", "log", "SYNCED", "checkpoints", "raft");
 
@@ -68,8 +74,7 @@ public final class DataDirectory {
         throw StoreErrors.notAVarveStore(
             directory.toString(), "it is a continuous backup, which varve.restore can restore.");
       }
-      names.remove(LOST_AND_FOUND);
-      names.remove(CheckpointSettings.BACKUP_DIRECTORIES);
+      names.removeAll(Set.of(LOST_AND_FOUND, CheckpointSettings.BACKUP_DIRECTORIES, NEW_STORE));
       if (!names.isEmpty()
           && Collections.disjoint(names, STORE_NAMES)
           && Collections.disjoint(names, TEMPORARY_NAMES)) {
@@ -77,6 +82,15 @@ public final class DataDirectory {
             directory.toString(),
             "it is not empty and holds none of " + new TreeSet<>(STORE_NAMES) + ".");
       }
+    } catch (IOException e) {
+      throw StoreErrors.notWritable(directory.toString(), e);
+    }
+  }
+
+  /** Deletes {@link #NEW_STORE}, and returns whether that file existed. */
+  public static boolean takeNewStoreMarker(Path directory) {
+    try {
+      return Files.deleteIfExists(directory.resolve(NEW_STORE));
     } catch (IOException e) {
       throw StoreErrors.notWritable(directory.toString(), e);
     }
