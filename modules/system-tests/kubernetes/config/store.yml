@@ -23,7 +23,7 @@ varve:
     tokens:
       kube-apiserver:
         certificate-subject: CN=kube-apiserver
-        roles: [writer]
+        roles: [writer, metrics]
         prefixes: [etcd/]
       admin:
         certificate-subject: CN=admin,O=system:masters

@@ -35,9 +35,7 @@ public final class WritesHealthIndicator implements HealthIndicator {
     health
         .withDetail("state", state.name())
         .withDetail("admitted", admitted.name())
-        .withDetail("alarm", seen.verdict().alarm().name())
-        .withDetail("diskFreeBytes", seen.reading().freeBytes())
-        .withDetail("reserveBytes", seen.reserveBytes());
+        .withDetail("alarm", seen.verdict().alarm().name());
     if (stuck) {
       health.withDetail("reason", "A write to the commit log hangs. Check the disk.");
     } else if (!sessions.stateReason().isEmpty()) {

@@ -115,6 +115,11 @@ public final class EtcdAccess {
       return allows(Action.WRITE, keys);
     }
 
+    @Override
+    public boolean mayObserve() {
+      return caller.mayObserve();
+    }
+
     private boolean allows(Action action, KeyInterval keys) {
       return !authentication.isNeeded() || caller.principal().allows(action, rowsOf(keys));
     }

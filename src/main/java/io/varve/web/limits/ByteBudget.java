@@ -78,11 +78,7 @@ public final class ByteBudget {
     public void add(long more) {
       if (!tryAdd(more)) {
         throw LimitErrors.tooManyRequests(
-            "Requests hold "
-                + held.get()
-                + " bytes of bodies and responses; the limit is "
-                + maxBytes
-                + ". Try again later.",
+            "Requests may hold " + maxBytes + " bytes of bodies and responses. Try again later.",
             maxBytes,
             meanHoldTime.retryMs(1, 1));
       }

@@ -57,7 +57,9 @@ final class ProblemExamples implements ProblemCatalog {
   public Map<String, Object> example(ErrorCode code) {
     StoreException problem = problem(code);
     String traceId = ProblemWriter.isServerFault(code) ? "9b1c5e7f20a4d386" : null;
-    byte[] sent = json.writeValueAsBytes(ProblemJson.of(problem, instance(code), null, traceId));
+    byte[] sent =
+        json.writeValueAsBytes(
+            ProblemJson.of(problem, instance(code), null, traceId, /* mayObserve= */ true));
     LinkedHashMap<String, Object> body = json.readerFor(LinkedHashMap.class).readValue(sent);
     // The document lists the facts in the order of the error.
     Stream.concat(problem.context().keySet().stream(), Stream.of("traceId"))

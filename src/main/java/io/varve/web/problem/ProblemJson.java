@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.util.ClassUtils;
@@ -167,21 +168,43 @@ public record ProblemJson(
   private static final Constructor<ProblemJson> CONSTRUCTOR =
       BeanUtils.getResolvableConstructor(ProblemJson.class);
 
+  /** The members of a 503 or 507 that describe the whole store, as the status does. */
+  private static final Set<String> FIGURES_OF_THE_STORE =
+      Set.of(
+          "limit",
+          "actual",
+          "freeBytes",
+          "pendingBytes",
+          "level0Files",
+          "compactionBytes",
+          "idempotencyRecords",
+          "idempotencyBytes");
+
   public ProblemJson {
     // A retry could apply a write with an unknown outcome twice, and revives no ended transaction.
     retryable = retryable && outcome == null && state == null;
   }
 
+  /** Creates the body; {@code mayObserve} tells whether the caller may read the status. */
   static ProblemJson of(
-      StoreException problem, String instance, @Nullable Long line, @Nullable String traceId) {
+      StoreException problem,
+      String instance,
+      @Nullable Long line,
+      @Nullable String traceId,
+      boolean mayObserve) {
     ErrorCode code = problem.code();
     Map<String, @Nullable Object> facts = new HashMap<>(problem.context());
+    if (!mayObserve && HttpStatuses.of(code).is5xxServerError()) {
+      facts.keySet().removeAll(FIGURES_OF_THE_STORE);
+    }
     facts.put(
         "type", "urn:varve:problem:" + code.name().toLowerCase(Locale.ROOT).replace('_', '-'));
     facts.put("title", code.title());
     facts.put("status", HttpStatuses.of(code).value());
     facts.put("code", code);
-    facts.put("detail", problem.detail());
+    facts.put(
+        "detail",
+        mayObserve && code == ErrorCode.DISK_FULL ? problem.getMessage() : problem.detail());
     facts.put("instance", instance);
     facts.put("retryable", code.retryable());
     facts.put("line", line);

@@ -12,6 +12,7 @@ import io.varve.web.http.PercentEncoding;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.request.ApiFilter;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
 import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -100,7 +101,10 @@ public final class ProblemWriter {
   public static ProblemJson body(
       HttpServletRequest request, StoreException problem, @Nullable Long line) {
     String traceId = isServerFault(problem.code()) ? logWithTraceId(request, problem) : null;
-    return ProblemJson.of(problem, instance(request), line, traceId);
+    ApiRequest known = ApiRequest.find(request);
+    Caller caller = known == null ? null : known.callerOrNull();
+    boolean mayObserve = caller != null && caller.mayObserve();
+    return ProblemJson.of(problem, instance(request), line, traceId, mayObserve);
   }
 
   /** Returns the path that the client asked for, even if the server has forwarded the request. */

@@ -127,6 +127,11 @@ public final class Caller {
     require(Action.READ, range);
   }
 
+  /** Whether the caller may read the status, and so learn figures of the whole store. */
+  public boolean mayObserve() {
+    return principal.allows(Action.OBSERVE, KeyRange.ALL);
+  }
+
   /** Whether the caller may learn that the settings name this range. */
   public boolean mayKnowOf(KeyRange range) {
     return principal.allows(Action.OPERATE, KeyRange.ALL)

@@ -22,6 +22,7 @@ import io.varve.etcd.api.LeaseGrantRequest;
 import io.varve.etcd.api.MaintenanceGrpc;
 import io.varve.etcd.api.MigrationGrpc;
 import io.varve.etcd.api.RangeResponse;
+import io.varve.etcd.api.StatusRequest;
 import io.varve.etcd.api.WatchCreateRequest;
 import io.varve.etcd.server.EtcdClient;
 import io.varve.etcd.server.Watches;
@@ -29,6 +30,7 @@ import io.varve.model.Key;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.store.StoreManager;
 import io.varve.web.Api;
+import io.varve.web.TokenFixture;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -40,6 +42,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** The etcd API across restarts, prunes, restores and imports. */
 @Timeout(300)
@@ -289,6 +292,46 @@ final class EtcdRestartIT {
 
       assertThat(stream.events(6).getLast().getType()).isEqualTo(Event.EventType.DELETE);
     }
+  }
+
+  @Test
+  void sizeOfAFullStore_isToldOnlyToCallersWhoMayReadTheStatus() {
+    try (EtcdNode node =
+        new EtcdNode(
+            directory,
+            "--varve.disk.max-store-bytes=4MB",
+            "--varve.security.mode=token",
+            "--varve.security.tokens.team.roles=writer",
+            "--varve.security.tokens.team.sha256=" + TokenFixture.sha256("team"),
+            "--varve.security.tokens.ops.roles=writer,metrics",
+            "--varve.security.tokens.ops.sha256=" + TokenFixture.sha256("ops"))) {
+      assertThat(refusedPut(node, "team").toString()).doesNotContainPattern("\\d{4}");
+      assertThat(refusedPut(node, "ops").get("limit").asLong()).isEqualTo(4 << 20);
+      assertThat(dbSize(node, "team")).isOne();
+      assertThat(dbSize(node, "ops")).isGreaterThan(1 << 20);
+      assertThat(node.api().get("/actuator/health").body()).doesNotContain("Bytes");
+    }
+  }
+
+  private static JsonNode refusedPut(EtcdNode node, String token) {
+    var random = new SplittableRandom(1);
+    byte[] value = new byte[500_000];
+    return await()
+        .atMost(ServerProcess.PATIENCE)
+        .until(
+            () -> {
+              random.nextBytes(value);
+              String path = "/v1/kv/a/" + random.nextInt(1000);
+              return node.api().send("PUT", path, value, "Authorization", "Bearer " + token);
+            },
+            response -> response.status() == 507)
+        .json();
+  }
+
+  private static long dbSize(EtcdNode node, String token) {
+    return MaintenanceGrpc.newBlockingStub(node.client().with("token", token).channel())
+        .status(StatusRequest.getDefaultInstance())
+        .getDbSize();
   }
 
   @Test

@@ -68,7 +68,8 @@ final class ProblemJsonTest {
     Set<String> sent = new TreeSet<>();
     Set<String> notSent = new TreeSet<>();
     for (StoreException error : allErrors()) {
-      JsonNode body = JSON.readTree(JSON.writeValueAsBytes(ProblemJson.of(error, "/", 1L, "id")));
+      JsonNode body =
+          JSON.readTree(JSON.writeValueAsBytes(ProblemJson.of(error, "/", 1L, "id", true)));
       body.propertyNames().stream().filter(body::hasNonNull).forEach(sent::add);
       error.context().keySet().stream()
           .filter(name -> !body.hasNonNull(name))
@@ -81,6 +82,22 @@ final class ProblemJsonTest {
   }
 
   @Test
+  void figuresOfTheWholeStore_reachOnlyACallerWhoMayReadTheStatus() {
+    for (StoreException error :
+        List.of(
+            LimitErrors.diskFull(7771, 7772, 7773),
+            LimitErrors.storeFull(7771, 7772, 7773),
+            LimitErrors.writeStall(7771, 1, 1),
+            LimitErrors.compactionBehind(7771, 7772, 1),
+            TransactionErrors.tooManyIdempotencyRecords(7771, 7772, 1))) {
+      assertThat(JSON.writeValueAsString(ProblemJson.of(error, "/", null, null, false)))
+          .doesNotContain("777");
+      assertThat(JSON.writeValueAsString(ProblemJson.of(error, "/", null, null, true)))
+          .contains(":7771");
+    }
+  }
+
+  @Test
   void retryable_notAfterAnUnknownOutcomeOrTheEndOfATransaction() {
     assertThat(isRetryable(StoreErrors.unavailable("x"))).isTrue();
     assertThat(isRetryable(StoreErrors.unavailable("x").withUnknownOutcome())).isFalse();
@@ -89,7 +106,7 @@ final class ProblemJsonTest {
   }
 
   private static boolean isRetryable(StoreException error) {
-    return ProblemJson.of(error, "/", null, null).retryable();
+    return ProblemJson.of(error, "/", null, null, true).retryable();
   }
 
   /** Calls every public factory: no other code can give an error its context. */

@@ -5,12 +5,17 @@ import static io.varve.model.StoreErrors.error;
 
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
+import java.util.Map;
 
 /**
  * Creates the errors for requests that exceed a limit: too large, too slow, too many at a time, or
  * more than memory, log, disk or compaction can take now.
  */
 public final class LimitErrors {
+  private static final String MAKE_ROOM =
+      " Alternatively, find the largest folders with varve du, delete keys or jobs, then prune with"
+          + " keepVersions 1 and keepAge PT0S (which also removes the history), and then compact.";
+
   private LimitErrors() {}
 
   /** Something exceeds one of the limits that {@code GET /v1/limits} lists. */
@@ -73,36 +78,37 @@ public final class LimitErrors {
   }
 
   public static StoreException diskFull(long freeBytes, long pendingBytes, long reserveBytes) {
-    return error(
-        ErrorCode.DISK_FULL,
+    return full(
+        "The disk of the store is full.",
         ("The disk of the store has %s bytes free, %s of which are reserved for pending writes; %s"
-                + " must stay free. Free some space on the disk. Alternatively, find the largest"
-                + " folders with varve du, delete keys or jobs, then prune with keepVersions 1 and"
-                + " keepAge PT0S (which also removes the history), and then compact. Writes resume"
-                + " automatically.")
+                + " must stay free.")
             .formatted(freeBytes, pendingBytes, reserveBytes),
+        " Free some space on the disk." + MAKE_ROOM + " Writes resume automatically.",
         context("freeBytes", freeBytes, "pendingBytes", pendingBytes, "limit", reserveBytes));
   }
 
   /** The store has reached {@code maxBytes}, and takes puts again below {@code resumeBytes}. */
   public static StoreException storeFull(long storeBytes, long maxBytes, long resumeBytes) {
-    return error(
-        ErrorCode.DISK_FULL,
+    return full(
+        "The store has reached varve.disk.max-store-bytes.",
         ("The store has reached varve.disk.max-store-bytes, which allows %s bytes. It has %s bytes"
-                + " now, and writes resume automatically below %s. Raise the limit. Alternatively,"
-                + " find the largest folders with varve du, delete keys or jobs, then prune with"
-                + " keepVersions 1 and keepAge PT0S (which also removes the history), and then"
-                + " compact.")
+                + " now, and writes resume automatically below %s.")
             .formatted(maxBytes, storeBytes, resumeBytes),
+        " Raise the limit." + MAKE_ROOM,
         context("actual", storeBytes, "limit", maxBytes));
+  }
+
+  /** Only the message has the figures, because they tell how much other callers store. */
+  private static StoreException full(
+      String fact, String figures, String remedy, Map<String, ?> context) {
+    return new StoreException(ErrorCode.DISK_FULL, figures + remedy, fact + remedy, context, null);
   }
 
   public static StoreException compactionBehind(
       long level0Files, long compactionBytes, long retryAfterMs) {
     return error(
         ErrorCode.WRITE_STALL,
-        "Compaction is behind: %s SST files at level 0, %s bytes to compact. Try again later."
-            .formatted(level0Files, compactionBytes),
+        "Compaction is behind. Try again later.",
         context(
             "level0Files",
             level0Files,

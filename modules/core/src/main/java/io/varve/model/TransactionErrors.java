@@ -154,12 +154,10 @@ public final class TransactionErrors {
   }
 
   /** A caller may add no slot; {@code retryAfterMs} is the time until the first record expires. */
-  public static StoreException tooManySlots(long count, long limit, long retryAfterMs) {
+  public static StoreException tooManySlots(long limit, long retryAfterMs) {
     return error(
         ErrorCode.STORE_UNAVAILABLE,
-        "The service stores "
-            + count
-            + " of at most "
+        "The service stores at most "
             + limit
             + " client slots, and this caller may add no more. Reuse one client instead of creating"
             + " many, wait until the slots of earlier clients expire, or raise"
@@ -175,11 +173,7 @@ public final class TransactionErrors {
       long count, long bytes, long retryAfterMs) {
     return error(
         ErrorCode.STORE_UNAVAILABLE,
-        "The service stores "
-            + count
-            + " idempotency records ("
-            + bytes
-            + " bytes), and this caller may add no more. Until records expire, send writes without"
+        "This caller may add no more idempotency records. Until records expire, send writes without"
             + " an Idempotency-Key and transactions as one request to /v1/txn. An administrator can"
             + " run 'varve drop-idempotency-keys', or raise varve.idempotency.max-count and"
             + " .max-bytes.",

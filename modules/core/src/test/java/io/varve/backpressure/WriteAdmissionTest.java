@@ -210,7 +210,7 @@ final class WriteAdmissionTest {
     assertThat(manager.history(Key.of("second"), 10)).isEmpty();
 
     admit(Admitted.DELETES);
-    assertThatThrownBy(second::get).hasMessageContaining("must stay free");
+    assertThatThrownBy(second::get).cause().hasMessageContaining("must stay free");
     write(view -> view.delete(KEY));
     admission.setPolicy(Policy.OPEN, 1);
     write(view -> view.put(Key.of("second"), VALUE));

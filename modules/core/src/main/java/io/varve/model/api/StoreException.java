@@ -47,7 +47,7 @@ public final class StoreException extends RuntimeException {
 
   /**
    * Returns the message in a form that is safe to send to a remote client. Unlike {@link
-   * #getMessage}, the result does not reveal the directories of the store.
+   * #getMessage}, the result reveals neither the directories of the store nor its size.
    */
   public String detail() {
     return detail;

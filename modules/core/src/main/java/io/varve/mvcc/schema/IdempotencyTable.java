@@ -358,7 +358,7 @@ public final class IdempotencyTable {
     Total used = used(account.isOfSlots());
     long retryAfterMs = Math.clamp(msToNextEnd(), 1, LONGEST_RETRY_MS);
     return account.isOfSlots()
-        ? TransactionErrors.tooManySlots(used.count(), limits.maxSlots(), retryAfterMs)
+        ? TransactionErrors.tooManySlots(limits.maxSlots(), retryAfterMs)
         : TransactionErrors.tooManyIdempotencyRecords(used.count(), used.bytes(), retryAfterMs);
   }
 

@@ -313,11 +313,9 @@ public final class TransactionRegistry {
     LongSupplier own = () -> openOf(owner).mapToLong(OpenTransaction::countedBytes).sum();
     if (!CallerShare.allows(owner.isEmpty(), bytes, settings.maxOpenBytes(), own)) {
       throw LimitErrors.tooManyRequests(
-          "Open transactions hold "
-              + bytes
-              + " bytes; the limit is "
+          "Open transactions may hold "
               + settings.maxOpenBytes()
-              + ", of which one caller gets at most 90 %. Finish a transaction, or try again"
+              + " bytes, of which one caller gets at most 90 %. Finish a transaction, or try again"
               + " later.",
           settings.maxOpenBytes(),
           RETRY_MS);

@@ -19,6 +19,9 @@ public interface Caller {
 
   boolean mayWrite(KeyInterval keys);
 
+  /** Whether the caller may learn figures of the whole store, such as its size. */
+  boolean mayObserve();
+
   void requireRead(KeyInterval keys);
 
   void requireWrite(KeyInterval keys);

@@ -114,7 +114,7 @@ final class StatusAndAuthCalls {
   StatusResponse status(Call call) {
     SessionStore store = router.localStore(call);
     long revision = store.revision();
-    long bytes = store.sizeBytes();
+    long bytes = call.caller().mayObserve() ? store.sizeBytes() : 1; // etcdctl divides by it
     StatusResponse.Builder response =
         StatusResponse.newBuilder()
             .setHeader(call.header(revision))

@@ -52,6 +52,11 @@ final class UnrestrictedCaller implements Caller {
   public void requireSomeWrite() {}
 
   @Override
+  public boolean mayObserve() {
+    return true;
+  }
+
+  @Override
   public void requireOperator() {}
 
   @Override
