@@ -327,7 +327,7 @@ final class CommandsIT {
       assertThat(syncs.paths())
           .filteredOn(path -> path.startsWith(temp))
           .satisfiesExactly(
-              file -> assertThat(file.toString()).endsWith(".part"),
+              file -> assertThat(file.toString()).endsWith(".partial"),
               directory -> assertThat(directory).isEqualTo(temp));
     }
   }

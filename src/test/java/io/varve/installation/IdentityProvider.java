@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.OncePerBuild;
 import io.varve.ServerProcess;
-import io.varve.cli.output.DurableRename;
+import io.varve.cli.files.DraftFile;
 import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -93,7 +93,7 @@ public final class IdentityProvider implements AutoCloseable {
   /** Sets the groups that the next tokens of a person have. */
   public void setGroups(String login, String... names) throws IOException {
     groups.put(login, List.of(names));
-    DurableRename.write(people, JsonMapper.shared().writeValueAsString(groups));
+    DraftFile.write(people, JsonMapper.shared().writeValueAsString(groups));
   }
 
   @Override

@@ -11,7 +11,7 @@ import io.varve.VarveApplication;
 import io.varve.backup.encryption.Keyset;
 import io.varve.cli.CommandLineRunner;
 import io.varve.cli.CommandLineRunner.Ended;
-import io.varve.cli.output.DurableRename;
+import io.varve.cli.files.DraftFile;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveScan;
 import io.varve.client.lock.HeldLock;
@@ -108,7 +108,7 @@ final class SharedAccessIT {
   }
 
   private void write(String settings) throws IOException {
-    DurableRename.write(directory.resolve("access.yml"), settings);
+    DraftFile.write(directory.resolve("access.yml"), settings);
   }
 
   private String memberOf(String group) {

@@ -3,7 +3,6 @@ package io.varve.cli;
 import io.varve.cli.output.AccessViews;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
-import io.varve.cli.output.KeyEscaping;
 import io.varve.client.admin.AccessInfo;
 import io.varve.client.admin.CallerInfo;
 import picocli.CommandLine.Command;
@@ -21,22 +20,16 @@ final class AccessCommands {
           "A token or a certificate is set, which would be used instead of the sign-in. Unset"
               + " VARVE_TOKEN and VARVE_CERT, or remove the options.");
     }
-    context
-        .connection()
-        .login()
-        .signIn(line -> context.shell().err().println(KeyEscaping.forTerminal(line)));
+    context.connection().login().signIn(context::tell);
     whoami(context);
   }
 
   @Command(name = "logout", description = "Ends your sign-in to this server.")
   static void logout(@Mixin CommandContext context) {
-    context
-        .shell()
-        .err()
-        .println(
-            context.connection().login().signOut()
-                ? "Signed out."
-                : "You are not signed in to this server.");
+    context.tell(
+        context.connection().login().signOut()
+            ? "Signed out."
+            : "You are not signed in to this server.");
   }
 
   @Command(name = "whoami", description = "Shows your name, your groups and your rights.")
@@ -44,12 +37,9 @@ final class AccessCommands {
     CallerInfo caller = context.clientForOneRead().admin().caller();
     context.printer().one(AccessViews.caller(caller));
     if (caller.rights().read().isEmpty() && caller.rights().service().isEmpty()) {
-      context
-          .shell()
-          .err()
-          .println(
-              "No grant names you or one of your groups. Show this output to the operator of the"
-                  + " server.");
+      context.tell(
+          "No grant names you or one of your groups. Show this output to the operator of the"
+              + " server.");
     }
   }
 
@@ -61,15 +51,11 @@ final class AccessCommands {
     AccessInfo access = context.admin().access();
     context.printer().table(AccessViews.HEADER, access.entries().stream().map(AccessViews::entry));
     if (access.error() != null) {
-      context
-          .shell()
-          .err()
-          .println(
-              "The settings files are not in effect. " + KeyEscaping.forTerminal(access.error()));
+      context.tell("The settings files are not in effect. " + access.error());
       return ExitCode.CONFLICT;
     }
     if (access.entries().isEmpty()) {
-      context.shell().err().println("Authentication is off: every client has all rights.");
+      context.tell("Authentication is off: every client has all rights.");
     }
     return ExitCode.OK;
   }

@@ -3,6 +3,7 @@ package io.varve.cli;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
 import io.varve.cli.output.StatusViews;
@@ -63,6 +64,12 @@ final class AdminCommands {
           "/sstBytes",
           "/diskFreeBytes");
 
+  private static final List<String> CHECKPOINT_COLUMNS =
+      List.of("id", "revision", "keys", "bytes", "createdAt", "origin");
+  private static final List<String> HOLD_COLUMNS = List.of("id", "revision", "expiresAt", "label");
+  private static final List<String> MIRROR_COLUMNS =
+      List.of("name", "state", "revision", "lag", "reason");
+
   private AdminCommands() {}
 
   /** An action on checkpoints or holds; in lower case on the command line. */
@@ -75,6 +82,24 @@ final class AdminCommands {
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
     }
+  }
+
+  /** The arguments that {@code checkpoint} and {@code hold} share. */
+  static final class ActionArguments {
+    @Parameters(
+        index = "0",
+        arity = "0..1",
+        paramLabel = "ACTION",
+        defaultValue = "ls",
+        description = "${COMPLETION-CANDIDATES} (default: ls).")
+    private Action action = Action.LS;
+
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "ID",
+        description = "The id to remove; required for rm.")
+    private @Nullable String id;
   }
 
   /** An action on mirrors; in lower case on the command line. */
@@ -93,7 +118,7 @@ final class AdminCommands {
 
   @Command(name = "status", description = "Shows the status of the store.")
   static void status(@Mixin CommandContext context) {
-    ObjectNode status = (ObjectNode) parse(context.admin().status().json());
+    ObjectNode status = JsonFields.parse(context.admin().status().json());
     Printer printer = context.printer();
     if (printer.isPretty()) {
       printer.one(new CommandOutput(status, StatusViews.status(status)));
@@ -111,7 +136,7 @@ final class AdminCommands {
   }
 
   private static ObjectNode lineForEach(JsonNode elements) {
-    ObjectNode lines = CommandOutput.object();
+    ObjectNode lines = new JsonFields();
     elements.forEach(
         each ->
             lines.put(
@@ -153,12 +178,8 @@ final class AdminCommands {
               : "This removes old versions permanently, and trims the commit log, so watches may be"
                   + " unable to resume.");
     }
-    print(
-        context,
-        context
-            .admin()
-            .prune(new PruneOptions(key, named.prefix(), keepVersions, keepAge, dryRun))
-            .json());
+    var options = new PruneOptions(key, named.prefix(), keepVersions, keepAge, dryRun);
+    print(context, context.admin().prune(options).json());
   }
 
   @Command(
@@ -178,12 +199,12 @@ final class AdminCommands {
       @Mixin ConfirmOption confirmation) {
     String warning = "If a client retries a request with a dropped key, the request runs again.";
     if (confirmation.isConfirmed()) {
-      context.shell().err().println(warning);
+      context.tell(warning);
     } else {
       context.confirm(warning);
     }
     long dropped = context.admin().dropIdempotencyKeys(age);
-    context.printer().one(CommandOutput.of(CommandOutput.object().put("dropped", dropped)));
+    context.print(JsonFields.of("dropped", dropped));
   }
 
   @Command(name = "top", description = "Shows rates, lags and hot keys, refreshed at an interval.")
@@ -212,7 +233,7 @@ final class AdminCommands {
         if (view == 1 || times != null || !printer.isText() || !e.retryable()) {
           throw e;
         }
-        shown = new CommandOutput(CommandOutput.object(), context.explain(e));
+        shown = new CommandOutput(new JsonFields(), context.explain(e));
       }
       if (printer.isText() && context.shell().printsToTerminal() && views > 1) {
         printer.raw(CLEAR);
@@ -227,16 +248,17 @@ final class AdminCommands {
   }
 
   private static CommandOutput topView(VarveAdmin admin) {
-    JsonNode status = parse(admin.status().json());
+    JsonNode status = JsonFields.parse(admin.status().json());
     List<HotKey> hotKeys = hotKeys(admin);
-    ObjectNode json = CommandOutput.object();
+    ObjectNode json = new JsonFields();
     TOP.forEach(pointer -> json.set(pointer.substring(1).replace('/', '.'), status.at(pointer)));
     if (hotKeys == null) {
       json.putObject("conflicts");
     } else {
-      json.putArray("conflicts").addAll(hotKeys.stream().map(key -> parse(key.json())).toList());
+      json.putArray("conflicts")
+          .addAll(hotKeys.stream().map(key -> JsonFields.parse(key.json())).toList());
     }
-    JsonNode cluster = parse(admin.cluster().json());
+    JsonNode cluster = JsonFields.parse(admin.cluster().json());
     return new CommandOutput(
         json, KeyEscaping.forTerminal(StatusViews.top(status, cluster, hotKeys)));
   }
@@ -278,39 +300,19 @@ final class AdminCommands {
           "The transaction is not valid JSON. Correct it at line %s, column %s."
               .formatted(e.getLocation().getLineNr(), e.getLocation().getColumnNr()));
     }
-    JsonNode done = parse(message.client(context).runJson(transaction, key));
+    JsonNode done = JsonFields.parse(message.client(context).runJson(transaction, key));
     context.printer().one(new CommandOutput(done, done.toPrettyString()));
     return done.path("succeeded").asBoolean() ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
   @Command(name = "checkpoint", description = "Lists, creates and deletes checkpoints.")
-  static void checkpoint(
-      @Mixin CommandContext context,
-      @Parameters(
-              arity = "0..1",
-              paramLabel = "ACTION",
-              defaultValue = "ls",
-              description = "${COMPLETION-CANDIDATES} (default: ls).")
-          Action action,
-      @Parameters(
-              arity = "0..1",
-              paramLabel = "ID",
-              description = "The id to remove; required for rm.")
-          @Nullable String id) {
+  static void checkpoint(@Mixin CommandContext context, @Mixin ActionArguments arguments) {
     VarveAdmin admin = context.admin();
-    switch (action) {
+    switch (arguments.action) {
       case LS ->
-          list(
-              context,
-              admin.checkpoints().stream().map(CheckpointInfo::json),
-              "id",
-              "revision",
-              "keys",
-              "bytes",
-              "createdAt",
-              "origin");
+          list(context, CHECKPOINT_COLUMNS, admin.checkpoints().stream().map(CheckpointInfo::json));
       case NEW -> print(context, admin.createCheckpoint().json());
-      case RM -> admin.deleteCheckpoint(required(id));
+      case RM -> admin.deleteCheckpoint(required(arguments.id));
     }
   }
 
@@ -329,17 +331,7 @@ final class AdminCommands {
           "Lists, creates and releases holds. A hold protects a revision from being pruned.")
   static void hold(
       @Mixin CommandContext context,
-      @Parameters(
-              arity = "0..1",
-              paramLabel = "ACTION",
-              defaultValue = "ls",
-              description = "${COMPLETION-CANDIDATES} (default: ls).")
-          Action action,
-      @Parameters(
-              arity = "0..1",
-              paramLabel = "ID",
-              description = "The id to remove; required for rm.")
-          @Nullable String id,
+      @Mixin ActionArguments arguments,
       @Option(
               names = "--ttl",
               paramLabel = "DURATION",
@@ -357,28 +349,18 @@ final class AdminCommands {
               description = "Describes the purpose of the hold.")
           @Nullable String label) {
     VarveAdmin admin = context.admin();
-    switch (action) {
-      case LS ->
-          list(
-              context,
-              admin.holds().stream().map(HoldInfo::json),
-              "id",
-              "revision",
-              "expiresAt",
-              "label");
+    switch (arguments.action) {
+      case LS -> list(context, HOLD_COLUMNS, admin.holds().stream().map(HoldInfo::json));
       case NEW -> {
         String hold = admin.createHold(ttl, revision, label).json();
         print(context, hold);
-        if (parse(hold).has("ranges")) {
-          context
-              .shell()
-              .err()
-              .println(
-                  "The hold keeps only these ranges; the other keys are already pruned at its"
-                      + " revision.");
+        if (JsonFields.parse(hold).has("ranges")) {
+          context.tell(
+              "The hold keeps only these ranges; the other keys are already pruned at its"
+                  + " revision.");
         }
       }
-      case RM -> admin.releaseHold(required(id));
+      case RM -> admin.releaseHold(required(arguments.id));
     }
   }
 
@@ -397,40 +379,23 @@ final class AdminCommands {
           @Nullable String name) {
     VarveAdmin admin = context.admin();
     switch (action) {
-      case LS ->
-          list(
-              context,
-              admin.mirrors().stream().map(MirrorInfo::json),
-              "name",
-              "state",
-              "revision",
-              "lag",
-              "reason");
+      case LS -> list(context, MIRROR_COLUMNS, admin.mirrors().stream().map(MirrorInfo::json));
       case PAUSE -> admin.pauseMirror(required(name));
       case RESUME -> admin.resumeMirror(required(name));
       case RESYNC -> admin.resyncMirror(required(name));
       case DETACH -> admin.detachMirror(required(name));
     }
     if (action != MirrorAction.LS) {
-      context.printer().one(CommandOutput.of(CommandOutput.object()));
+      context.print(new JsonFields());
     }
   }
 
   private static void print(CommandContext context, String json) {
-    context.printer().one(CommandOutput.of(parse(json)));
+    context.print(JsonFields.parse(json));
   }
 
-  private static void list(CommandContext context, Stream<String> elements, String... shown) {
-    List<String> columns = List.of(shown);
-    context
-        .printer()
-        .table(
-            CommandOutput.header(columns),
-            elements.map(json -> CommandOutput.element(parse(json), columns)));
-  }
-
-  private static JsonNode parse(String json) {
-    return JsonMapper.shared().readTree(json);
+  private static void list(CommandContext context, List<String> columns, Stream<String> elements) {
+    context.printer().elements(columns, elements.map(JsonFields::parse));
   }
 
   private static String required(@Nullable String id) {

@@ -3,6 +3,7 @@ package io.varve.cli;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.Plurals;
 import io.varve.cli.output.Printer;
 import io.varve.cli.output.Secrets;
@@ -105,21 +106,13 @@ final class ApplyCommands {
       CommandContext context, KeyDirectory directory, Stream<VarveEntry> entries, boolean replaces)
       throws IOException {
     try (entries) {
-      context
-          .printer()
-          .one(
-              CommandOutput.of(
-                  CommandOutput.object()
-                      .put("entries", directory.write(entries.iterator(), replaces))));
+      context.print(JsonFields.of("entries", directory.write(entries.iterator(), replaces)));
     }
     var secrets = new Secrets(context.caller().secrets());
     if (directory.files().keySet().stream().anyMatch(secrets::hides)) {
-      context
-          .shell()
-          .err()
-          .println(
-              "Warning: the directory has secrets in plain text. Keep them out of version"
-                  + " control.");
+      context.tell(
+          "Warning: the directory has secrets in plain text. Keep them out of version"
+              + " control.");
     }
   }
 
@@ -132,35 +125,25 @@ final class ApplyCommands {
     long count =
         context
             .printer()
-            .table(
-                CommandOutput.header(COLUMNS),
-                listing.reports().stream().map(ApplyCommands::instance));
+            .elements(COLUMNS, listing.reports().stream().map(ApplyCommands::instance));
     if (count == 0) {
       throw new CommandException(
           ExitCode.NOT_FOUND, "No instance has reported on these keys in the last 30 s.");
     } else if (!listing.complete()) {
-      context
-          .shell()
-          .err()
-          .println("The server has just begun to collect reports, so some may be missing.");
+      context.tell("The server has just begun to collect reports, so some may be missing.");
     }
   }
 
-  private static CommandOutput instance(VarveReports.Received received) {
+  private static ObjectNode instance(VarveReports.Received received) {
     VarveReport report = received.report();
-    ObjectNode json =
-        CommandOutput.object()
-            .put("caller", received.caller())
-            .put("instance", report.instance())
-            .put("state", report.state().name())
-            .put("revision", report.revision())
-            .put("runsOn", report.appliedRevision());
-    report.prefixes().forEach(json.putArray("prefixes")::add);
-    return CommandOutput.element(
-        json.put("ageSeconds", received.age().toSeconds())
-            .put("reason", report.reason())
-            .removeNulls(),
-        COLUMNS);
+    return JsonFields.of("caller", received.caller())
+        .and("instance", report.instance())
+        .and("state", report.state())
+        .and("revision", report.revision())
+        .and("runsOn", report.appliedRevision())
+        .and("prefixes", report.prefixes())
+        .and("ageSeconds", received.age().toSeconds())
+        .and("reason", report.reason());
   }
 
   /** The options of {@code apply} alone. */

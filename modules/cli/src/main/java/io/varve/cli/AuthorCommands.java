@@ -65,12 +65,9 @@ final class AuthorCommands {
                           return CommandOutput.logged(commit, commit.revision() <= prunedTo);
                         }));
     if (prunedTo > 0 && (listed < limit || last.get() <= prunedTo)) {
-      context
-          .shell()
-          .err()
-          .println(
-              "The log has gaps up to revision %s%s: versions were pruned or erased, so commits may be missing or lack keys."
-                  .formatted(prunedTo, context.printer().isPretty() ? " (*)" : ""));
+      context.tell(
+          "The log has gaps up to revision %s%s: versions were pruned or erased, so commits may be missing or lack keys."
+              .formatted(prunedTo, context.printer().isPretty() ? " (*)" : ""));
     }
   }
 

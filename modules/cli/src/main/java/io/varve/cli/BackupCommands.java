@@ -1,10 +1,10 @@
 package io.varve.cli;
 
+import io.varve.cli.files.DraftFile;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
-import io.varve.cli.output.DurableRename;
 import io.varve.cli.output.ExitCode;
-import io.varve.cli.output.KeyEscaping;
+import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.Printer;
 import io.varve.client.VarveScan;
 import io.varve.client.admin.RestoreReport;
@@ -31,7 +31,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Commands that save, list, verify and restore backups. */
@@ -106,7 +105,7 @@ final class BackupCommands {
         if (location != null) {
           verify(context, location);
         } else if (backup != null) {
-          print(context, verify(context, Path.of(backup), keys));
+          context.print(verify(context, Path.of(backup), keys));
         } else {
           throw usage("Name the backup: varve backup verify FILE, or varve backup verify URL.");
         }
@@ -115,7 +114,7 @@ final class BackupCommands {
         if (backup != null || first.equals("-") || URL.matcher(first).matches()) {
           throw usage("Name one file to write, or the action list or verify.");
         }
-        print(context, save(context, Path.of(first).toAbsolutePath(), force, keys));
+        context.print(save(context, Path.of(first).toAbsolutePath(), force, keys));
       }
     }
     return ExitCode.OK;
@@ -128,17 +127,12 @@ final class BackupCommands {
   private static JsonNode save(
       CommandContext context, Path file, boolean force, BackupCheck.Keys keys) throws IOException {
     requireWritable(file, force);
-    Path directory = Objects.requireNonNull(file.getParent());
-    Path partial = Files.createTempFile(directory, file.getFileName() + ".", ".partial");
-    partial.toFile().deleteOnExit(); // for Ctrl-C
-    try {
-      download(context, partial);
-      JsonNode manifest = verifyIfReadable(context, partial, keys);
+    try (DraftFile draft = new DraftFile(file)) {
+      download(context, draft.path());
+      JsonNode manifest = verifyIfReadable(context, draft.path(), keys);
       requireWritable(file, force);
-      DurableRename.replace(partial, file);
+      draft.renameDurably();
       return manifest;
-    } finally {
-      Files.deleteIfExists(partial);
     }
   }
 
@@ -195,7 +189,7 @@ final class BackupCommands {
     return printList(
         context,
         location == null
-            ? parse(context.admin().backups().json())
+            ? JsonFields.parse(context.admin().backups().json())
             : context.backupCheck().list(location));
   }
 
@@ -206,23 +200,20 @@ final class BackupCommands {
   private static ExitCode printList(CommandContext context, JsonNode listing) {
     List<String> columns =
         List.of("storeId", "fromRevision", "fromTime", "toRevision", "toTime", "current");
-    List<CommandOutput> lines = new ArrayList<>();
+    List<JsonNode> lines = new ArrayList<>();
     for (JsonNode store : listing.path("stores")) {
       for (JsonNode range : store.path("ranges")) {
-        ObjectNode line = CommandOutput.object().set("storeId", store.path("storeId"));
-        line.setAll((ObjectNode) range);
-        if (store.path("current").asBoolean(false)) {
-          line.put("current", true);
-        }
-        lines.add(CommandOutput.element(line, columns));
+        JsonFields line = JsonFields.of("storeId", store.path("storeId"));
+        line.setAll(range.asObject());
+        lines.add(line.and("current", store.path("current").asBoolean(false)));
       }
     }
     if (listing.hasNonNull("error")) {
-      context.shell().err().println(KeyEscaping.forTerminal(listing.path("error").asString()));
+      context.tell(listing.path("error").asString());
     }
     Printer printer = context.printer();
     if (printer.isText()) {
-      printer.table(CommandOutput.header(columns), lines.stream());
+      printer.elements(columns, lines.stream());
     } else {
       printer.one(CommandOutput.of(listing));
     }
@@ -298,9 +289,9 @@ final class BackupCommands {
     } else {
       restored = upload(context, admin, Path.of(source), replaced, keyset.keys(context));
     }
-    restored.warnings().forEach(warning -> context.shell().err().println("Warning: " + warning));
-    ObjectNode result = (ObjectNode) parse(restored.json());
-    print(context, context.printer().isText() ? result.without("warnings") : result);
+    restored.warnings().forEach(warning -> context.tell("Warning: " + warning));
+    ObjectNode result = JsonFields.parse(restored.json());
+    context.print(context.printer().isText() ? result.without("warnings") : result);
   }
 
   /**
@@ -317,7 +308,7 @@ final class BackupCommands {
     JsonNode manifest = verifyIfReadable(context, file, keys);
     if (replaced == null && manifest.has("storeId")) {
       ObjectNode shown = ((ObjectNode) manifest).retain("storeId", "revision", "createdAt", "keys");
-      context.shell().err().println("The backup has " + CommandOutput.element(shown).text());
+      context.tell("The backup has " + CommandOutput.element(shown).text());
     }
     String storeId = confirmed(context, replaced);
     try (ByteProgress progress = new ByteProgress(context.shell(), "Uploading")) {
@@ -345,14 +336,6 @@ final class BackupCommands {
     return new CommandException(ExitCode.USAGE, message);
   }
 
-  private static void print(CommandContext context, JsonNode json) {
-    context.printer().one(CommandOutput.of(json));
-  }
-
-  private static JsonNode parse(String json) {
-    return JsonMapper.shared().readTree(json);
-  }
-
   /** A machine that only carries encrypted backups should not need their key. */
   private static JsonNode verifyIfReadable(CommandContext context, Path file, BackupCheck.Keys keys)
       throws IOException {
@@ -361,12 +344,9 @@ final class BackupCommands {
         || !context.backupCheck().isEncrypted(file)) {
       return verify(context, file, keys);
     }
-    context
-        .shell()
-        .err()
-        .println(
-            "The backup is encrypted, and was not verified here. To verify it, add --keyset-file.");
-    return CommandOutput.object().put("encrypted", true).put("bytes", Files.size(file));
+    context.tell(
+        "The backup is encrypted, and was not verified here. To verify it, add --keyset-file.");
+    return JsonFields.of("encrypted", true).and("bytes", Files.size(file));
   }
 
   private static void newKey(CommandContext context, @Nullable String name) throws IOException {
@@ -386,18 +366,13 @@ final class BackupCommands {
     }
     boolean exists = Files.exists(file);
     try {
-      DurableRename.write(file, context.backupCheck().newKey(exists ? file : null));
+      DraftFile.write(file, context.backupCheck().newKey(exists ? file : null));
     } finally {
       Files.delete(lock);
     }
-    context
-        .shell()
-        .err()
-        .println(
-            (exists
-                    ? "Added a new primary key; the older keys still decrypt."
-                    : "Created the keyset.")
-                + " Keep a copy of the file elsewhere: without it, no backup can be restored.");
+    context.tell(
+        (exists ? "Added a new primary key; the older keys still decrypt." : "Created the keyset.")
+            + " Keep a copy of the file elsewhere: without it, no backup can be restored.");
   }
 
   /** The options for encrypted backups. */

@@ -218,11 +218,9 @@ public final class Cli {
       @Nullable BackupCheck backups,
       String... arguments) {
     if (String.join("", arguments).indexOf(UNREADABLE) >= 0) {
-      shell
-          .err()
-          .println(
-              "An argument is not valid text in the character set of this shell. Set"
-                  + " LC_ALL=C.UTF-8, or pass a key as base64:<encoded bytes>.");
+      shell.tell(
+          "An argument is not valid text in the character set of this shell. Set"
+              + " LC_ALL=C.UTF-8, or pass a key as base64:<encoded bytes>.");
       return ExitCode.USAGE.code;
     }
     try (CommandContext context = new CommandContext(shell, backups)) {
@@ -364,13 +362,9 @@ public final class Cli {
         && refusal.problem().members().get("field") instanceof String field) {
       message += " (" + field + ')';
     }
-    context
-        .shell()
-        .err()
-        .println(kindOf(cause) + KeyEscaping.forTerminal(message.replaceAll("\\p{Cntrl}+", " ")));
+    context.tell(kindOf(cause) + message.replaceAll("\\p{Cntrl}+", " "));
     if (cause instanceof VarveException refusal) {
-      NearestCommand.after(refusal.problem(), parsed)
-          .forEach(line -> context.shell().err().println(KeyEscaping.forTerminal(line)));
+      NearestCommand.after(refusal.problem(), parsed).forEach(context::tell);
     }
     return ExitCode.of(cause).code;
   }

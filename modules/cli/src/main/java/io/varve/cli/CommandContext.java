@@ -6,6 +6,7 @@ import io.varve.cli.connection.ConnectionFailures;
 import io.varve.cli.connection.ConnectionSettings;
 import io.varve.cli.connection.TlsFiles;
 import io.varve.cli.output.CommandException;
+import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Holds the options that all commands share, and creates the client and the printer from these
@@ -102,6 +104,15 @@ final class CommandContext implements AutoCloseable {
   Printer printer() {
     Printer.Format usual = shell.printsToTerminal() ? Printer.Format.PRETTY : Printer.Format.TEXT;
     return new Printer(shell.out(), output == null ? usual : output);
+  }
+
+  /** Prints a result that consists of named fields. */
+  void print(JsonNode fields) {
+    printer().one(CommandOutput.of(fields));
+  }
+
+  void tell(String message) {
+    shell.tell(message);
   }
 
   VarveClient client() {

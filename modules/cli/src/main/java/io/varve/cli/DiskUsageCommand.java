@@ -1,7 +1,7 @@
 package io.varve.cli;
 
 import io.varve.cli.output.CommandOutput;
-import io.varve.cli.output.FolderLister;
+import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.client.VarveKey;
 import io.varve.client.admin.UsageReport;
@@ -42,7 +42,7 @@ final class DiskUsageCommand {
     byte[] path = endsWithColon ? named : FolderLister.withSlash(named);
     UsageReport report =
         context.client().admin().usage(path.length == 0 ? null : VarveKey.of(path), limit);
-    CommandOutput total = row("(total)", CommandOutput.object().put("total", true), report.total());
+    CommandOutput total = row("(total)", JsonFields.of("total", true), report.total());
     context
         .printer()
         .table(
@@ -51,21 +51,17 @@ final class DiskUsageCommand {
   }
 
   private static CommandOutput row(UsageReport.Item item) {
-    byte[] name = item.name().bytes();
     return row(
-        KeyEscaping.show(name),
-        CommandOutput.object().set("name", KeyEscaping.toJson(name)),
-        item.usage());
+        KeyEscaping.show(item.name().bytes()), JsonFields.of("name", item.name()), item.usage());
   }
 
   private static CommandOutput row(String name, ObjectNode json, UsageReport.Usage usage) {
     ObjectNode numbers =
-        CommandOutput.object()
-            .put("keys", usage.keys())
-            .put("liveBytes", usage.liveBytes())
-            .put("historyBytes", usage.historyBytes())
-            .put("jobs", usage.jobs())
-            .put("jobBytes", usage.jobBytes());
+        JsonFields.of("keys", usage.keys())
+            .and("liveBytes", usage.liveBytes())
+            .and("historyBytes", usage.historyBytes())
+            .and("jobs", usage.jobs())
+            .and("jobBytes", usage.jobBytes());
     CommandOutput cells = CommandOutput.element(numbers, COLUMNS);
     return new CommandOutput(
         json.setAll(numbers),

@@ -3,6 +3,7 @@ package io.varve.cli;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.JsonFields;
 import io.varve.client.ForbiddenException;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveScan;
@@ -12,7 +13,6 @@ import io.varve.client.admin.VarveAdmin;
 import io.varve.client.history.ChangedEntry;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Commands that remove old versions from every file of every node. */
@@ -80,12 +79,12 @@ final class EraseCommands {
     context.printer().one(describe(erasure, found));
     if (context.printer().isText()) {
       if (waitsOnlyForBackup(erasure)) {
-        context.shell().err().println("No node has the data any more, but the backup does.");
+        context.tell("No node has the data any more, but the backup does.");
       }
-      erasure.copiesOutside().forEach(context.shell().err()::println);
+      erasure.copiesOutside().forEach(context::tell);
     }
     if (found != null) {
-      notesOn(found).forEach(context.shell().err()::println);
+      notesOn(found).forEach(context::tell);
       if (found.oldValues() == 0) {
         return ExitCode.NOT_FOUND;
       }
@@ -121,15 +120,7 @@ final class EraseCommands {
     if (options.isPrefix()) {
       try (Stream<ChangedEntry> entries =
           context.client().changedSince(VarveScan.prefix(options.key()), 0)) {
-        List<VarveKey> first = new ArrayList<>();
-        long total = 0;
-        for (Iterator<ChangedEntry> each = entries.iterator(); each.hasNext(); total++) {
-          VarveKey key = each.next().key();
-          if (first.size() < ConfirmOption.SHOWN_KEYS) {
-            first.add(key);
-          }
-        }
-        ConfirmOption.show(context, first, total);
+        KeyPreview.of(entries.iterator(), ChangedEntry::key).show(context);
       } catch (ForbiddenException _) {
         // An admin need not be allowed to read the keys.
       }
@@ -188,7 +179,7 @@ final class EraseCommands {
    * Describes an erasure. The text has one line for the erasure, and one line for each obstacle.
    */
   private static CommandOutput describe(ErasureInfo erasure, ErasureInfo.@Nullable Found found) {
-    ObjectNode json = (ObjectNode) JsonMapper.shared().readTree(erasure.json());
+    ObjectNode json = JsonFields.parse(erasure.json());
     if (found != null) {
       json.put("oldValues", found.oldValues())
           .put("currentValues", found.currentValues())

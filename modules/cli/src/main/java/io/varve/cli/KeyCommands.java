@@ -3,6 +3,7 @@ package io.varve.cli;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
 import io.varve.cli.output.Secrets;
@@ -39,7 +40,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Commands for single keys. */
 final class KeyCommands {
@@ -126,9 +126,7 @@ final class KeyCommands {
                 ? message.client(context).put(key, put.value()).revision()
                 : run(message.client(context), conditions, List.of(put)).revision();
     if (!rollout.check()) {
-      context
-          .printer()
-          .one(CommandOutput.of(CommandOutput.object().put("revision", write.getAsLong())));
+      context.print(JsonFields.of("revision", write.getAsLong()));
       return ExitCode.OK;
     }
     Rollout.Result result =
@@ -172,16 +170,15 @@ final class KeyCommands {
         key == null
             ? counted(context, Objects.requireNonNull(prefix), done)
             : new RangeDeleted(done.results().deleted(0) ? 1 : 0, false);
-    ObjectNode json =
-        CommandOutput.object().put("revision", done.revision()).put("keys", deleted.keys());
+
     if (deleted.more()) {
-      json.put("more", true);
-      context
-          .shell()
-          .err()
-          .println("All keys with the prefix were deleted; the count is a lower bound.");
+
+      context.tell("All keys with the prefix were deleted; the count is a lower bound.");
     }
-    context.printer().one(CommandOutput.of(json));
+    context.print(
+        JsonFields.of("revision", done.revision())
+            .and("keys", deleted.keys())
+            .and("more", deleted.more()));
     return deleted.keys() == 0 ? ExitCode.NOT_FOUND : ExitCode.OK;
   }
 
@@ -203,10 +200,10 @@ final class KeyCommands {
   }
 
   private static void confirmDeletion(CommandContext context, VarveScan range) {
-    try (Stream<VarveKey> keys = context.client().keys(range.pageSize(ConfirmOption.SHOWN_KEYS))) {
-      List<VarveKey> first = keys.limit(ConfirmOption.SHOWN_KEYS).toList();
-      ConfirmOption.confirmKeys(
-          context, "This deletes %s keys.", first, context.client().count(range));
+    try (Stream<VarveKey> keys = context.client().keys(range.pageSize(KeyPreview.SHOWN_KEYS))) {
+      List<VarveKey> first = keys.limit(KeyPreview.SHOWN_KEYS).toList();
+      new KeyPreview(first, context.client().count(range))
+          .confirm(context, "This deletes %s keys.");
     } catch (ForbiddenException _) {
       context.confirm("This deletes all keys with the prefix.");
     }

@@ -1,12 +1,13 @@
 package io.varve.cli;
 
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.JsonFields;
 import io.varve.client.lock.VarveLock;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -73,9 +74,18 @@ final class LockCommands {
       return owner == null ? lock : lock.owner(owner);
     }
 
-    private LockedProgram program(CommandContext context) {
-      return new LockedProgram(
-          context, lock(context), program == null ? List.of() : program, lease, grace);
+    /** Runs {@code work}, unless the options ask only to revoke or to show the lock. */
+    private int run(CommandContext context, ToIntFunction<LockedProgram> work) {
+      if (revoked != null) {
+        return revoke(context, revoked);
+      } else if (onlyShows) {
+        return show(context);
+      }
+      try (var locked =
+          new LockedProgram(
+              context, lock(context), program == null ? List.of() : program, lease, grace)) {
+        return work.applyAsInt(locked);
+      }
     }
 
     private int revoke(CommandContext context, long token) {
@@ -98,8 +108,7 @@ final class LockCommands {
           lock(context)
               .holder()
               .orElseThrow(() -> new CommandException(ExitCode.NOT_FOUND, key + " has no holder."));
-      var json = CommandOutput.object().put("owner", holder.owner()).put("token", holder.token());
-      context.printer().one(CommandOutput.of(json));
+      context.print(JsonFields.of("owner", holder.owner()).and("token", holder.token()));
       return ExitCode.OK.code;
     }
   }
@@ -117,14 +126,7 @@ final class LockCommands {
               description =
                   "Exit with 3 if the lock is not acquired within this time. 0s tries once.")
           @Nullable Duration timeout) {
-    if (options.revoked != null) {
-      return options.revoke(context, options.revoked);
-    } else if (options.onlyShows) {
-      return options.show(context);
-    }
-    try (LockedProgram program = options.program(context)) {
-      return program.run(timeout).orElse(ExitCode.CONFLICT.code);
-    }
+    return options.run(context, program -> program.run(timeout).orElse(ExitCode.CONFLICT.code));
   }
 
   @Command(
@@ -134,17 +136,14 @@ final class LockCommands {
               + " the process regains the leadership.",
       customSynopsis = "varve elect [OPTIONS] KEY [-- COMMAND...]")
   static int elect(@Mixin CommandContext context, @Mixin LockOptions options) {
-    if (options.revoked != null) {
-      return options.revoke(context, options.revoked);
-    } else if (options.onlyShows) {
-      return options.show(context);
-    }
-    try (LockedProgram program = options.program(context)) {
-      OptionalInt code = OptionalInt.empty();
-      while (code.isEmpty()) {
-        code = program.campaign();
-      }
-      return code.getAsInt();
-    }
+    return options.run(
+        context,
+        program -> {
+          OptionalInt code = OptionalInt.empty();
+          while (code.isEmpty()) {
+            code = program.campaign();
+          }
+          return code.getAsInt();
+        });
   }
 }

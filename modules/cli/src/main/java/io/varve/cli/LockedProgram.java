@@ -2,9 +2,8 @@ package io.varve.cli;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
-import io.varve.cli.output.KeyEscaping;
+import io.varve.cli.output.JsonFields;
 import io.varve.cli.process.ProcessTree;
 import io.varve.client.VarveException;
 import io.varve.client.VarveProblem;
@@ -93,7 +92,7 @@ final class LockedProgram implements AutoCloseable {
       if (held.release()) {
         return signaled.isDone() ? SIGNALED : OptionalInt.of(code);
       }
-      tell(
+      context.tell(
           "The lock %s (token %s) was lost%s."
               .formatted(
                   lock.name(), held.token(), words.isEmpty() ? "" : " while the command ran"));
@@ -112,7 +111,7 @@ final class LockedProgram implements AutoCloseable {
         throw e;
       }
       if (!isWaitingForServer) {
-        tell(context.explain(e) + " Waiting for the server.");
+        context.tell(context.explain(e) + " Waiting for the server.");
       }
       isWaitingForServer = true;
       return await(signaled, RETRY_PAUSE) ? SIGNALED : OptionalInt.empty();
@@ -150,7 +149,7 @@ final class LockedProgram implements AutoCloseable {
     var lost = new CompletableFuture<Boolean>();
     held.onLost(() -> lost.complete(true));
     if (words.isEmpty()) {
-      context.printer().one(CommandOutput.of(CommandOutput.object().put("token", held.token())));
+      context.print(JsonFields.of("token", held.token()));
       var _ = CompletableFuture.anyOf(lost, signaled).join();
       return 0;
     }
@@ -161,7 +160,7 @@ final class LockedProgram implements AutoCloseable {
       CompletableFuture<?> mustStop = CompletableFuture.anyOf(lost, signaled);
       var _ = CompletableFuture.anyOf(tree.root().onExit(), mustStop).join();
       if (!awaitEnd(tree, mustStop, POLL_PAUSE) && !mustStop.isDone()) {
-        tell(
+        context.tell(
             ("The command has ended, but its processes %s are still running. The lock is"
                     + " held until these processes end.")
                 .formatted(tree.running().stream().map(ProcessHandle::pid).toList()));
@@ -170,7 +169,7 @@ final class LockedProgram implements AutoCloseable {
       stop(tree, lost);
       return tree.root().onExit().join().exitValue();
     } catch (IOException _) {
-      tell("Cannot run " + words.getFirst() + ". Check its path and permissions.");
+      context.tell("Cannot run " + words.getFirst() + ". Check its path and permissions.");
       return NOT_STARTED;
     }
   }
@@ -217,10 +216,6 @@ final class LockedProgram implements AutoCloseable {
         .thenApply(_ -> true)
         .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
         .join();
-  }
-
-  private void tell(String message) {
-    context.shell().err().println(KeyEscaping.forTerminal(message));
   }
 
   private void onSignal() {

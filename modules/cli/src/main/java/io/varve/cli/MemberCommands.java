@@ -3,6 +3,7 @@ package io.varve.cli;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.StatusViews;
 import io.varve.client.admin.ClusterInfo;
 import io.varve.client.admin.VarveAdmin;
@@ -13,7 +14,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** The command for the members of a cluster. */
 final class MemberCommands {
@@ -88,10 +88,10 @@ final class MemberCommands {
   }
 
   private static void list(CommandContext context) {
-    JsonNode cluster = JsonMapper.shared().readTree(context.admin().cluster().json());
+    JsonNode cluster = JsonFields.parse(context.admin().cluster().json());
     boolean isStandalone = cluster.path("members").isEmpty();
     if (isStandalone) {
-      context.shell().err().println("The server is not a member of a cluster.");
+      context.tell("The server is not a member of a cluster.");
     }
     context
         .printer()

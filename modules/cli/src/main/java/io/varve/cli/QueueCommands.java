@@ -4,7 +4,7 @@ import io.varve.cli.formats.QueueMigration;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
-import io.varve.cli.output.KeyEscaping;
+import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.QueueViews;
 import io.varve.cli.output.Secrets;
 import io.varve.client.VarveClient;
@@ -61,7 +61,7 @@ final class QueueCommands {
           read.apply(prefix).entrySet().stream()
               .map(each -> row.apply(each.getKey(), each.getValue()));
       if (context.printer().table(header, rows) == 0) {
-        tell(context, "Found none. An idle lock and an empty queue are not listed.");
+        context.tell("Found none. An idle lock and an empty queue are not listed.");
       }
     }
   }
@@ -174,7 +174,7 @@ final class QueueCommands {
   private static ExitCode takeBackFrom(CommandContext context, VarveQueue queue, String caller) {
     long jobs = queue.takeBackFrom(caller);
     if (jobs == 0) {
-      tell(context, "The queue has no job that " + caller + " has claimed.");
+      context.tell("The queue has no job that " + caller + " has claimed.");
     }
     return print(context, "takenBack", jobs, jobs == 0 ? 1 : 0);
   }
@@ -185,44 +185,31 @@ final class QueueCommands {
             .printer()
             .table(QueueViews.JOB_HEADER, jobs.stream().map(job -> QueueViews.job(job, isSecret)))
         == 0) {
-      tell(context, "The queue has no " + kind + '.');
+      context.tell("The queue has no " + kind + '.');
     } else if (jobs.size() == limit) {
-      tell(context, "These are the first %s %s; see --limit.".formatted(limit, kind));
+      context.tell("These are the first %s %s; see --limit.".formatted(limit, kind));
     }
     return ExitCode.OK;
   }
 
   private static ExitCode migrate(CommandContext context, QueueMigration.Result result) {
-    context
-        .printer()
-        .one(
-            CommandOutput.of(
-                CommandOutput.object()
-                    .put("jobs", result.jobs())
-                    .put("deadLetters", result.deadLetters())
-                    .put("claimed", result.claimed())));
+    context.print(
+        JsonFields.of("jobs", result.jobs())
+            .and("deadLetters", result.deadLetters())
+            .and("claimed", result.claimed()));
     if (result.claimed() > 0) {
-      tell(
-          context,
+      context.tell(
           "Claimed jobs were not moved. Stop the workers of version 0.4.0, and run this command"
               + " again when their leases have expired.");
     } else if (result.jobs() + result.deadLetters() == 0) {
-      tell(context, "Found no job of version 0.4.0 under this name.");
+      context.tell("Found no job of version 0.4.0 under this name.");
     }
     return result.claimed() == 0 ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
   private static ExitCode add(CommandContext context, VarveQueue queue, List<String> values) {
-    var _ =
-        context
-            .printer()
-            .all(
-                values.stream()
-                    .map(
-                        value ->
-                            CommandOutput.of(
-                                CommandOutput.object()
-                                    .put("id", queue.add(VarveValue.text(value))))));
+    Stream<String> ids = values.stream().map(value -> queue.add(VarveValue.text(value)));
+    context.printer().all(ids.map(id -> CommandOutput.of(JsonFields.of("id", id))));
     return ExitCode.OK;
   }
 
@@ -233,12 +220,12 @@ final class QueueCommands {
       String done,
       String kind) {
     List<String> missing = ids.stream().filter(change.negate()).toList();
-    missing.forEach(id -> tell(context, "The queue has no " + kind + ' ' + id + '.'));
+    missing.forEach(id -> context.tell("The queue has no " + kind + ' ' + id + '.'));
     return print(context, done, ids.size() - missing.size(), missing.size());
   }
 
   private static ExitCode print(CommandContext context, String done, long jobs, int missing) {
-    context.printer().one(CommandOutput.of(CommandOutput.object().put(done, jobs)));
+    context.print(JsonFields.of(done, jobs));
     return missing == 0 ? ExitCode.OK : ExitCode.NOT_FOUND;
   }
 
@@ -246,11 +233,7 @@ final class QueueCommands {
   static void tellLeftOut(CommandContext context, VarveScan range, String fact) {
     List<String> names = context.client().queuesLeftOutOf(range);
     if (!names.isEmpty()) {
-      tell(context, fact + " the jobs of these queues: " + String.join(", ", names));
+      context.tell(fact + " the jobs of these queues: " + String.join(", ", names));
     }
-  }
-
-  private static void tell(CommandContext context, String message) {
-    context.shell().err().println(KeyEscaping.forTerminal(message));
   }
 }

@@ -3,7 +3,6 @@ package io.varve.cli;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
-import io.varve.cli.output.FolderLister;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
 import io.varve.cli.output.Secrets;

@@ -3,7 +3,6 @@ package io.varve.cli;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
-import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.RevertPreview;
 import io.varve.cli.output.Secrets;
 import io.varve.client.ConditionalResult;
@@ -82,10 +81,7 @@ final class RevertCommands {
       if (!e.code().equals("REVISION_PRUNED")) {
         throw e;
       }
-      context
-          .shell()
-          .err()
-          .println("Some keys are left out. " + KeyEscaping.forTerminal(e.problem().detail()));
+      context.tell("Some keys are left out. " + e.problem().detail());
       return MissingHistoryPolicy.SKIP;
     }
   }
@@ -130,7 +126,7 @@ final class RevertCommands {
     }
     tellLeftAlone(context, revert, result);
     if (result.keys() == 0) {
-      context.shell().err().println("Nothing was reverted: " + whyNothing(client, revert, result));
+      context.tell("Nothing was reverted: " + whyNothing(client, revert, result));
     }
     return options.isDryRun ? ExitCode.OK : exitCodeOf(result);
   }
@@ -157,18 +153,12 @@ final class RevertCommands {
   private static void tellLeftAlone(
       CommandContext context, VarveRevert revert, RevertResult result) {
     if (result.leftOut().partial()) {
-      context
-          .shell()
-          .err()
-          .println(
-              "The commit may also have changed keys or jobs outside of this range or of your"
-                  + " rights. They were left alone.");
+      context.tell(
+          "The commit may also have changed keys or jobs outside of this range or of your"
+              + " rights. They were left alone.");
     }
     if (result.jobsLeftAlone()) {
-      context
-          .shell()
-          .err()
-          .println("The commit also added or acknowledged jobs. These jobs were left alone.");
+      context.tell("The commit also added or acknowledged jobs. These jobs were left alone.");
     } else if (!revert.isOfCommit()) {
       QueueCommands.tellLeftOut(
           context,
@@ -176,13 +166,10 @@ final class RevertCommands {
           "A revert does not change");
     }
     if (result.leftAlone() > 0) {
-      context
-          .shell()
-          .err()
-          .println(
-              "Keys that differ and were left alone, because they belong to etcd"
-                  + " leases, or were only renewed: "
-                  + result.leftAlone());
+      context.tell(
+          "Keys that differ and were left alone, because they belong to etcd"
+              + " leases, or were only renewed: "
+              + result.leftAlone());
     }
   }
 

@@ -75,11 +75,9 @@ final class RevertInParts {
     if (!plan.tooLarge()) {
       return send.apply(new VarveRevert(range, target, false));
     }
-    shell
-        .err()
-        .println(
-            "Reverting in several commits. This is not atomic: readers can see a partly"
-                + " reverted range.");
+    shell.tell(
+        "Reverting in several commits. This is not atomic: readers can see a partly"
+            + " reverted range.");
     done =
         new RevertResult(
             plan.revision(),
@@ -128,14 +126,12 @@ final class RevertInParts {
     }
     hasEnded = true;
     if (isHalfDone) {
-      shell
-          .err()
-          .println(
-              "The revert stopped after at least %s keys. To finish it, run it again with --revision %s%s."
-                  .formatted(
-                      done.keys(),
-                      done.revertedTo(),
-                      isGuarded ? " and without --if-unchanged-since" : ""));
+      shell.tell(
+          "The revert stopped after at least %s keys. To finish it, run it again with --revision %s%s."
+              .formatted(
+                  done.keys(),
+                  done.revertedTo(),
+                  isGuarded ? " and without --if-unchanged-since" : ""));
     }
     release();
   }
@@ -210,15 +206,11 @@ final class RevertInParts {
       if (!(e instanceof ForbiddenException) && !e.code().equals("REVISION_PRUNED")) {
         throw e;
       }
-      shell
-          .err()
-          .println(
-              ("Cannot hold revision %s %s; the revert stops if that" + " revision is pruned.")
-                  .formatted(
-                      revision,
-                      e instanceof ForbiddenException
-                          ? "without the role operator"
-                          : "on all nodes"));
+      shell.tell(
+          ("Cannot hold revision %s %s; the revert stops if that" + " revision is pruned.")
+              .formatted(
+                  revision,
+                  e instanceof ForbiddenException ? "without the role operator" : "on all nodes"));
     }
   }
 
@@ -235,11 +227,9 @@ final class RevertInParts {
         client.admin().releaseHold(holdId);
       }
     } catch (VarveException e) {
-      shell
-          .err()
-          .println(
-              "Cannot release hold %s (%s); it expires within %s minutes."
-                  .formatted(holdId, e.code(), HOLD_TTL.toMinutes()));
+      shell.tell(
+          "Cannot release hold %s (%s); it expires within %s minutes."
+              .formatted(holdId, e.code(), HOLD_TTL.toMinutes()));
     }
   }
 }

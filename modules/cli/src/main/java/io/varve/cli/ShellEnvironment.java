@@ -1,5 +1,6 @@
 package io.varve.cli;
 
+import io.varve.cli.output.KeyEscaping;
 import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -41,6 +42,13 @@ record ShellEnvironment(
       boolean printsToTerminal,
       Map<String, String> environment) {
     this(in, out, err, showsProgress, printsToTerminal, false, environment);
+  }
+
+  /**
+   * Prints a message for the user, with escapes for the characters that a terminal would interpret.
+   */
+  void tell(String message) {
+    err.println(KeyEscaping.forTerminal(message));
   }
 
   /** Returns the streams and the environment of this process. */

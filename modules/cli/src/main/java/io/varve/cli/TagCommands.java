@@ -1,9 +1,8 @@
 package io.varve.cli;
 
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
-import io.varve.cli.output.KeyEscaping;
+import io.varve.cli.output.JsonFields;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveScan;
 import io.varve.client.history.HistoryPoint;
@@ -50,7 +49,7 @@ final class TagCommands {
         isDelete
             ? tags.delete(name)
             : isMove ? tags.move(name, asOf.point()) : tags.create(name, asOf.point());
-    context.printer().one(CommandOutput.of(json(tag)));
+    context.print(json(tag));
     if (!isDelete
         && prefix != null
         && context
@@ -59,23 +58,16 @@ final class TagCommands {
             .keys(VarveScan.prefix(prefix).pageSize(1))
             .findAny()
             .isEmpty()) {
-      context
-          .shell()
-          .err()
-          .println(
-              "The prefix has no keys in this state, so a revert to the tag deletes all of its"
-                  + " keys.");
+      context.tell(
+          "The prefix has no keys in this state, so a revert to the tag deletes all of its"
+              + " keys.");
     }
   }
 
   @Command(name = "tags", description = "Lists the tags of a range, the newest state first.")
   static void tags(@Mixin CommandContext context, @Mixin RangeOptions range) {
-    context
-        .printer()
-        .table(
-            CommandOutput.header(COLUMNS),
-            context.client().tags(range.scan(context)).list().stream()
-                .map(tag -> CommandOutput.element(json(tag), COLUMNS)));
+    List<TagInfo> tags = context.client().tags(range.scan(context)).list();
+    context.printer().elements(COLUMNS, tags.stream().map(TagCommands::json));
   }
 
   /** Returns the number for an option that takes a revision, or a tag of {@code range}. */
@@ -89,15 +81,12 @@ final class TagCommands {
   }
 
   private static ObjectNode json(TagInfo tag) {
-    ObjectNode json = CommandOutput.object().put("name", tag.name());
-    if (tag.prefix() != null) {
-      json.set("prefix", KeyEscaping.toJson(tag.prefix().bytes()));
-    }
-    json.put("revision", tag.revision())
-        .put("time", tag.time().toString())
-        .put("author", tag.author())
-        .put("message", tag.message())
-        .removeNulls();
-    return tag.incomplete() ? json.put("incomplete", true) : json;
+    return JsonFields.of("name", tag.name())
+        .and("prefix", tag.prefix())
+        .and("revision", tag.revision())
+        .and("time", tag.time())
+        .and("author", tag.author())
+        .and("message", tag.message())
+        .and("incomplete", tag.incomplete());
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.cli;
 
+import io.varve.cli.files.DraftFile;
 import io.varve.cli.formats.CountingEntryIterator;
 import io.varve.cli.formats.EntryFormat;
 import io.varve.cli.formats.EtcdApiImport;
@@ -9,9 +10,8 @@ import io.varve.cli.formats.EtcdSource;
 import io.varve.cli.formats.ImportResumeFile;
 import io.varve.cli.formats.SkippedEntries;
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.CommandOutput;
-import io.varve.cli.output.DurableRename;
 import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.Plurals;
 import io.varve.cli.release.KeyDirectory;
 import io.varve.client.VarveClient;
@@ -32,10 +32,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.List;
-import java.util.Objects;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.stream.Stream;
@@ -132,7 +129,7 @@ final class TransferCommands {
         }
       } else {
         long entries = replace(file, found.iterator(), format, context.shell(), isForced);
-        context.printer().one(CommandOutput.of(CommandOutput.object().put(ENTRIES, entries)));
+        context.print(JsonFields.of(ENTRIES, entries));
       }
     }
     QueueCommands.tellLeftOut(context, scan, "The export does not contain");
@@ -149,25 +146,19 @@ final class TransferCommands {
       ShellEnvironment shell,
       boolean isForced)
       throws IOException {
-    // Only its owner may read a temporary file.
-    Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
-    Path part = Files.createTempFile(directory, file.getFileName() + ".", ".part");
-    part.toFile().deleteOnExit(); // for Ctrl-C
-    try {
+    try (DraftFile draft = new DraftFile(file)) {
       long written;
-      try (OutputStream out = create(part, isCompressed(file))) {
+      try (OutputStream out = create(draft.path(), isCompressed(file))) {
         written = write(entries, format, out, shell);
       }
-      if (written == 0 && !isForced && hasOtherContent(file, part)) {
+      if (written == 0 && !isForced && hasOtherContent(file, draft.path())) {
         throw new CommandException(
             ExitCode.NOT_FOUND,
             "The range has no keys, so %s was left alone. Check the spelling, or add --force."
                 .formatted(file));
       }
-      DurableRename.replace(part, file);
+      draft.renameDurably();
       return written;
-    } finally {
-      Files.deleteIfExists(part);
     }
   }
 
@@ -297,20 +288,10 @@ final class TransferCommands {
    */
   private static void preview(
       CommandContext context, ConfirmOption confirmation, Stream<VarveOperation.Put> entries) {
-    List<VarveKey> first = new ArrayList<>();
-    long total = 0;
-    for (var each = new CountingEntryIterator(entries); each.hasNext(); total++) {
-      VarveKey key = each.next().key();
-      if (first.size() < ConfirmOption.SHOWN_KEYS) {
-        first.add(key);
-      }
-    }
+    var keys = KeyPreview.of(new CountingEntryIterator(entries), VarveOperation.Put::key);
     if (confirmation.asks(context)) {
-      ConfirmOption.confirmKeys(
-          context,
-          "This writes %s keys, and overwrites any of these keys that already exist.",
-          first,
-          total);
+      keys.confirm(
+          context, "This writes %s keys, and overwrites any of these keys that already exist.");
     }
   }
 
@@ -343,13 +324,10 @@ final class TransferCommands {
 
   private static boolean warnIfWritten(CommandContext context, EtcdSource.End source) {
     if (source.wasWritten()) {
-      context
-          .shell()
-          .err()
-          .println(
-              "etcd was written to during the import, up to revision "
-                  + source.revision()
-                  + "; these changes are missing. Stop its writers, and import again.");
+      context.tell(
+          "etcd was written to during the import, up to revision "
+              + source.revision()
+              + "; these changes are missing. Stop its writers, and import again.");
     }
     return source.wasWritten();
   }
@@ -357,21 +335,17 @@ final class TransferCommands {
   private static ExitCode reportCopy(CommandContext context, EtcdApiImport.Result result) {
     boolean wasWritten = warnIfWritten(context, result.source());
     if (result.otherKeys() > 0) {
-      context
-          .shell()
-          .err()
-          .println(
-              "Keys in the server's etcd API that the source does not have: "
-                  + result.otherKeys()
-                  + ". For an exact copy, delete all keys there and import again.");
+      context.tell(
+          "Keys in the server's etcd API that the source does not have: "
+              + result.otherKeys()
+              + ". For an exact copy, delete all keys there and import again.");
     }
     ObjectNode json =
-        CommandOutput.object()
-            .put(ENTRIES, result.entries())
-            .put("leases", result.leases())
-            .put("sourceRevision", result.source().revision())
-            .put("revision", result.revision());
-    context.printer().one(CommandOutput.of(json));
+        JsonFields.of(ENTRIES, result.entries())
+            .and("leases", result.leases())
+            .and("sourceRevision", result.source().revision())
+            .and("revision", result.revision());
+    context.print(json);
     return wasWritten || result.otherKeys() > 0
         ? ExitCode.CONFLICT
         : okUnlessEmpty(context, result.entries());
@@ -392,11 +366,10 @@ final class TransferCommands {
       CommandContext context, long entries, long before, SkippedEntries skipped) {
     skipped.report(context.shell().err());
     ObjectNode json =
-        CommandOutput.object()
-            .put(ENTRIES, entries)
-            .put("importedBefore", before)
-            .put("leftOut", skipped.leftOut());
-    context.printer().one(CommandOutput.of(json));
+        JsonFields.of(ENTRIES, entries)
+            .and("importedBefore", before)
+            .and("leftOut", skipped.leftOut());
+    context.print(json);
     return skipped.leftOut() == 0 ? okUnlessEmpty(context, entries + before) : ExitCode.CONFLICT;
   }
 
@@ -404,7 +377,7 @@ final class TransferCommands {
     if (entries > 0) {
       return ExitCode.OK;
     }
-    context.shell().err().println("Nothing was imported: the source has no entries.");
+    context.tell("Nothing was imported: the source has no entries.");
     return ExitCode.NOT_FOUND;
   }
 
@@ -423,7 +396,7 @@ final class TransferCommands {
   }
 
   /**
-   * Writes all entries . Keys of the etcd API are written through that API, and all other keys
+   * Writes all entries. Keys of the etcd API are written through that API, and all other keys
    * through a bulk load.
    */
   private static long load(

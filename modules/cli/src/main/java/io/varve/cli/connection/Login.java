@@ -1,7 +1,7 @@
 package io.varve.cli.connection;
 
+import io.varve.cli.files.DraftFile;
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.DurableRename;
 import io.varve.cli.output.ExitCode;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -185,7 +185,7 @@ public final class Login {
   }
 
   private Saved save(Saved tokens) throws IOException {
-    DurableRename.write(file, JsonMapper.shared().writeValueAsString(tokens));
+    DraftFile.write(file, JsonMapper.shared().writeValueAsString(tokens));
     return tokens;
   }
 

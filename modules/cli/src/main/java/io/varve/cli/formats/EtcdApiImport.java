@@ -2,8 +2,8 @@ package io.varve.cli.formats;
 
 import io.varve.cli.connection.ConnectionSettings;
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Plurals;
 import java.time.Duration;
@@ -70,13 +70,13 @@ public final class EtcdApiImport implements AutoCloseable {
       EtcdSource.End end = source.end();
       for (var part :
           leases.entrySet().stream().gather(Gatherers.windowFixed(BATCH_ENTRIES)).toList()) {
-        ObjectNode request = CommandOutput.object().put("revision", end.revision());
+        ObjectNode request = JsonFields.of("revision", end.revision());
         part.forEach(lease -> addLease(request, lease.getKey(), lease.getValue()));
         var _ = nodes.post(IMPORT, request);
       }
       // This request raises the revision even if the source is empty, or if the source's leases
       // have expired.
-      JsonNode last = nodes.post(IMPORT, CommandOutput.object().put("revision", end.revision()));
+      JsonNode last = nodes.post(IMPORT, JsonFields.of("revision", end.revision()));
       long revision = last.path("header").path("revision").asLong();
       return new Result(entries, leases.size(), end, revision, otherKeys);
     } catch (CommandException e) {
@@ -91,7 +91,7 @@ public final class EtcdApiImport implements AutoCloseable {
   private long countKeys() {
     byte[] all = {0};
     ObjectNode range =
-        CommandOutput.object().put("key", all).put("range_end", all).put("count_only", true);
+        new JsonFields().put("key", all).put("range_end", all).put("count_only", true);
     try {
       return nodes.post("/v3/kv/range", range).path("count").asLong(0);
     } catch (CommandException e) {
@@ -106,7 +106,7 @@ public final class EtcdApiImport implements AutoCloseable {
   private void copyKeys(EtcdSource source, LongConsumer progress) {
     JsonNode next = source.nextEntry();
     while (next != null) {
-      ObjectNode request = CommandOutput.object().put("revision", source.revision());
+      ObjectNode request = JsonFields.of("revision", source.revision());
       ArrayNode kvs = request.putArray("kvs");
       Set<String> leases = new HashSet<>();
       long chars = 0;

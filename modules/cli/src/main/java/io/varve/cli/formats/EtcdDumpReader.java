@@ -1,8 +1,8 @@
 package io.varve.cli.formats;
 
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Plurals;
 import io.varve.client.VarveOperation;
@@ -41,7 +41,7 @@ final class EtcdDumpReader implements EntrySource, EtcdSource {
    * The fields of the dump other than its entries. These fields may come before or after the
    * entries.
    */
-  private final ObjectNode summary = CommandOutput.object();
+  private final ObjectNode summary = new JsonFields();
 
   /**
    * The entries that were read but not yet returned. Entries are held back until an entry with a

@@ -2,8 +2,8 @@ package io.varve.cli.formats;
 
 import io.varve.cli.connection.TlsFiles;
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
@@ -114,7 +114,7 @@ public final class EtcdGateway implements EtcdSource, AutoCloseable {
 
     private JsonNode range() {
       ObjectNode range =
-          CommandOutput.object()
+          new JsonFields()
               .put("key", next)
               .put("range_end", NO_END)
               .put("limit", limit)
@@ -172,7 +172,7 @@ public final class EtcdGateway implements EtcdSource, AutoCloseable {
   @Override
   public Map<String, Long> leases(Set<String> used) {
     Set<String> ids = new TreeSet<>(used);
-    post("/v3/lease/leases", CommandOutput.object(), Long.MAX_VALUE)
+    post("/v3/lease/leases", new JsonFields(), Long.MAX_VALUE)
         .path("leases")
         .forEach(lease -> ids.add(lease.path("ID").asString()));
     Map<String, Long> ttls = new TreeMap<>();
@@ -212,7 +212,7 @@ public final class EtcdGateway implements EtcdSource, AutoCloseable {
 
   /** Returns a duration field of a lease in seconds, or 1 if the lease has expired. */
   private long seconds(String lease, String field) {
-    ObjectNode request = CommandOutput.object().put("ID", lease);
+    ObjectNode request = JsonFields.of("ID", lease);
     return Math.max(1, post("/v3/lease/timetolive", request, Long.MAX_VALUE).path(field).asLong(0));
   }
 
@@ -237,9 +237,7 @@ public final class EtcdGateway implements EtcdSource, AutoCloseable {
       String password = environment.get("ETCDCTL_PASSWORD");
       String[] parts = password == null ? user.split(":", 2) : new String[] {user, password};
       ObjectNode login =
-          CommandOutput.object()
-              .put("name", parts[0])
-              .put("password", parts.length > 1 ? parts[1] : "");
+          JsonFields.of("name", parts[0]).and("password", parts.length > 1 ? parts[1] : "");
       etcd.authorize(() -> null); // etcd refuses even a login that has an expired token
       String token = etcd.post("/v3/auth/authenticate", login).path("token").asString("");
       etcd.authorize(() -> token);

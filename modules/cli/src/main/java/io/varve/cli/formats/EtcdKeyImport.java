@@ -1,7 +1,7 @@
 package io.varve.cli.formats;
 
 import io.varve.cli.connection.ConnectionSettings;
-import io.varve.cli.output.CommandOutput;
+import io.varve.cli.output.JsonFields;
 import io.varve.client.VarveOperation;
 import io.varve.client.admin.NodeLimits;
 import java.nio.charset.StandardCharsets;
@@ -100,7 +100,7 @@ public final class EtcdKeyImport implements AutoCloseable {
     if (batch.isEmpty()) {
       return;
     }
-    ObjectNode request = CommandOutput.object();
+    ObjectNode request = new JsonFields();
     ArrayNode puts = request.putArray("success");
     batch.forEach(
         (name, entry) -> {

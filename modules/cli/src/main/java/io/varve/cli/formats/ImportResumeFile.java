@@ -1,5 +1,6 @@
 package io.varve.cli.formats;
 
+import io.varve.cli.files.DraftFile;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.client.VarveClient;
@@ -11,7 +12,6 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
@@ -100,12 +100,11 @@ public final class ImportResumeFile {
     now.setProperty(ENTRIES, Long.toString(newEntries));
     now.setProperty(REVISION, Long.toString(revision));
     now.setProperty(KEY, KeyEscaping.write(key.bytes()));
-    Path next = Path.of(file + ".new");
-    try {
-      try (Writer writer = Files.newBufferedWriter(next)) {
+    try (DraftFile draft = new DraftFile(file)) {
+      try (Writer writer = Files.newBufferedWriter(draft.path())) {
         now.store(writer, "The position of an unfinished import. Delete this file to start over.");
       }
-      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      draft.rename(); // a lost position only makes the import start over
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

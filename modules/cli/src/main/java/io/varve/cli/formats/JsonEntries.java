@@ -1,6 +1,7 @@
 package io.varve.cli.formats;
 
 import io.varve.cli.output.CommandOutput;
+import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveOperation;
@@ -36,7 +37,7 @@ final class JsonEntries implements EntrySource {
   }
 
   static String endMark(long entries) {
-    return CommandOutput.object().put(DONE, true).put(ENTRIES, entries) + "\n";
+    return JsonFields.of(DONE, true).and(ENTRIES, entries) + "\n";
   }
 
   @Override

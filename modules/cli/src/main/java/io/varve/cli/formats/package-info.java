@@ -1,6 +1,6 @@
 /**
- * Parses time arguments, and reads and writes the formats of import and export: NDJSON, CSV, and
- * the dump formats of etcd and Consul.
+ * Reads and writes the formats of import and export: NDJSON, CSV, and the dump formats of etcd and
+ * Consul.
  */
 @NullMarked
 package io.varve.cli.formats;

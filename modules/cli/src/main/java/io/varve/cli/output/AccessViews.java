@@ -7,7 +7,6 @@ import io.varve.client.admin.CallerInfo;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Shows callers and their rights. */
 public final class AccessViews {
@@ -27,13 +26,13 @@ public final class AccessViews {
                 ranges(rights.read()),
                 ranges(rights.write()),
                 names(rights.service()));
-    return new CommandOutput(JsonMapper.shared().readTree(caller.json()), text);
+    return new CommandOutput(JsonFields.parse(caller.json()), text);
   }
 
   public static CommandOutput entry(AccessInfo.Entry entry) {
     CallerInfo.Rights rights = entry.rights();
     return new CommandOutput(
-        JsonMapper.shared().readTree(entry.json()),
+        JsonFields.parse(entry.json()),
         String.join(
             "\t",
             entry.name(),

@@ -23,7 +23,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -35,6 +34,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record CommandOutput(JsonNode json, String text, Supplier<String> pretty) {
   private static final String KEY = "key";
+  private static final String VALUE = "value";
   private static final String DELETED = "deleted";
   private static final String REVISION = "revision";
 
@@ -99,12 +99,8 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     return KeyEscaping.show(text.stringValue().getBytes(StandardCharsets.UTF_8));
   }
 
-  public static ObjectNode object() {
-    return JsonNodeFactory.instance.objectNode();
-  }
-
   public static CommandOutput key(VarveKey key) {
-    return new CommandOutput(keyed(key), KeyEscaping.writeLine(key.bytes()));
+    return new CommandOutput(JsonFields.of(KEY, key), KeyEscaping.writeLine(key.bytes()));
   }
 
   public static CommandOutput entry(VarveEntry entry) {
@@ -122,7 +118,9 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
   }
 
   public static ObjectNode json(VarveEntry entry) {
-    return withValue(keyed(entry.key()), entry.value()).put(REVISION, entry.revision());
+    return JsonFields.of(KEY, entry.key())
+        .and(VALUE, entry.value())
+        .and(REVISION, entry.revision());
   }
 
   /**
@@ -130,13 +128,11 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
    * changes since {@code previous}.
    */
   static CommandOutput version(KeyVersion version, @Nullable VarveValue previous) {
-    ObjectNode json = object().put(REVISION, version.revision());
-    withValue(json, version.written())
-        .put(DELETED, version.deleted())
-        .put("time", version.time().toString());
+    JsonFields json = JsonFields.of(REVISION, version.revision()).and(VALUE, version.written());
+    json.put(DELETED, version.deleted());
     String text = row(version, shown(version.written()));
     return new CommandOutput(
-        attributed(json, version.author(), version.message()),
+        attributed(json, version),
         text,
         () -> {
           StructuredValue now = StructuredValue.of(version.written());
@@ -168,24 +164,23 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
 
   /** Creates the output for a commit in the log of a range. */
   public static CommandOutput logged(CommitSummary commit, boolean isAmongGaps) {
+    List<VarveKey> keys =
+        Stream.concat(commit.put().stream(), commit.deleted().stream()).sorted().toList();
     ObjectNode json =
-        object().put(REVISION, commit.revision()).put("time", commit.time().toString());
-    ArrayNode written = attributed(json, commit.author(), commit.message()).putArray("keys");
-    List<byte[]> keys =
-        Stream.concat(commit.put().stream(), commit.deleted().stream())
-            .map(VarveKey::bytes)
-            .sorted(Arrays::compareUnsigned)
-            .toList();
-    keys.forEach(key -> written.add(KeyEscaping.toJson(key)));
-    String what = keys.size() == 1 ? KeyEscaping.writeLine(keys.getFirst()) : keys.size() + " keys";
-    if (commit.more()) {
-      json.put("more", true);
-      what = keys.size() + "+ keys";
-    }
+        JsonFields.of(REVISION, commit.revision())
+            .and("time", commit.time())
+            .and("author", commit.author())
+            .and("message", commit.message())
+            .and("keys", keys)
+            .and("more", commit.more())
+            .and("amongGaps", isAmongGaps);
+    String what =
+        keys.size() == 1 && !commit.more()
+            ? KeyEscaping.writeLine(keys.getFirst().bytes())
+            : keys.size() + (commit.more() ? "+ keys" : " keys");
+
     String text = row(commit.revision(), commit.time(), what, commit.author(), commit.message());
-    return isAmongGaps
-        ? new CommandOutput(json.put("amongGaps", true), text, () -> text.replaceFirst("\t", "*\t"))
-        : new CommandOutput(json, text);
+    return new CommandOutput(json, text, () -> isAmongGaps ? text.replaceFirst("\t", "*\t") : text);
   }
 
   /**
@@ -193,22 +188,19 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
    * that commit, and is null if the commit is no longer known.
    */
   public static CommandOutput blamed(VarveEntry entry, @Nullable KeyVersion version) {
-    ObjectNode json = keyed(entry.key()).put(REVISION, entry.revision());
+    JsonFields json = JsonFields.of(KEY, entry.key()).and(REVISION, entry.revision());
     String key = KeyEscaping.writeLine(entry.key().bytes());
     if (version == null) {
       return new CommandOutput(json, entry.revision() + "\t-\t" + key + "\t-\t-");
     }
-    json.put("time", version.time().toString());
-    return new CommandOutput(
-        attributed(json, version.author(), version.message()), row(version, key));
+
+    return new CommandOutput(attributed(json, version), row(version, key));
   }
 
-  private static ObjectNode attributed(
-      ObjectNode json, @Nullable String author, @Nullable String message) {
-    if (author != null) {
-      json.put("author", author);
-    }
-    return message == null ? json : json.put("message", message);
+  private static ObjectNode attributed(JsonFields json, KeyVersion version) {
+    return json.and("time", version.time())
+        .and("author", version.author())
+        .and("message", version.message());
   }
 
   /** Shows a text in a cell, with a dash if it is missing. */
@@ -224,7 +216,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     VarveEntry before = difference.before();
     VarveEntry after = difference.after();
     ObjectNode json =
-        keyed(difference.key())
+        JsonFields.of(KEY, difference.key())
             .put("change", before == null ? "added" : after == null ? "removed" : "changed");
     boolean hasSameBytes =
         before != null
@@ -232,11 +224,11 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
             && Arrays.equals(before.value().bytes(), after.value().bytes());
     List<String> lines = new ArrayList<>();
     if (before != null) {
-      json.set("before", withValue(object().put(REVISION, before.revision()), before.value()));
+      json.set("before", JsonFields.of(REVISION, before.revision()).and(VALUE, before.value()));
       lines.add("- " + side(before, after) + (hasSameBytes ? attributes(before.value()) : ""));
     }
     if (after != null) {
-      json.set("after", withValue(object().put(REVISION, after.revision()), after.value()));
+      json.set("after", JsonFields.of(REVISION, after.revision()).and(VALUE, after.value()));
       lines.add("+ " + side(after, before) + (hasSameBytes ? attributes(after.value()) : ""));
     }
     String text = String.join("\n", lines);
@@ -287,18 +279,16 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
         + value.expiresAt().map(Instant::toString).orElse("-");
   }
 
-  /**
-   * Creates the output for a commit and its {@link #difference}s. {@code commit} is null if only
-   * the revision is known.
-   */
+  /** Creates the output for a commit and its {@link #difference}s. */
   public static CommandOutput shown(
       CommitInfo commit, List<CommandOutput> differences, boolean isComplete) {
     ObjectNode json =
-        attributed(
-            object().put(REVISION, commit.revision()).put("time", commit.time().toString()),
-            commit.author(),
-            commit.message());
-    String head = of(isComplete ? json : json.put("incomplete", true)).text();
+        JsonFields.of(REVISION, commit.revision())
+            .and("time", commit.time())
+            .and("author", commit.author())
+            .and("message", commit.message())
+            .and("incomplete", !isComplete);
+    String head = of(json).text();
     json.putArray("differences").addAll(differences.stream().map(CommandOutput::json).toList());
     return new CommandOutput(
         json,
@@ -312,35 +302,23 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
 
   public static CommandOutput reverted(RevertResult result, long olderSecrets) {
     ObjectNode json =
-        object()
-            .put(REVISION, result.revision())
-            .put("revertedTo", result.revertedTo())
-            .put("added", result.added())
-            .put("changed", result.changed())
-            .put("removed", result.removed())
-            .put("bytes", result.bytes());
-    if (olderSecrets > 0) {
-      json.put("olderSecrets", olderSecrets);
-    }
-    if (result.jobsLeftAlone()) {
-      json.put("jobsLeftAlone", true);
-    }
-    if (result.leftAlone() > 0) {
-      json.put("leftAlone", result.leftAlone());
-    }
-    if (result.leftOut().partial()) {
-      json.put("partial", true);
-    }
-    if (result.leftOut().skippedRanges() > 0) {
-      json.put("skippedRanges", result.leftOut().skippedRanges());
-    }
-    StringBuilder text =
-        new StringBuilder(of(result.tooLarge() ? json.put("tooLarge", true) : json).text());
+        JsonFields.of(REVISION, result.revision())
+            .and("revertedTo", result.revertedTo())
+            .and("added", result.added())
+            .and("changed", result.changed())
+            .and("removed", result.removed())
+            .and("bytes", result.bytes())
+            .and("olderSecrets", unlessZero(olderSecrets))
+            .and("jobsLeftAlone", result.jobsLeftAlone())
+            .and("leftAlone", unlessZero(result.leftAlone()))
+            .and("partial", result.leftOut().partial())
+            .and("skippedRanges", unlessZero(result.leftOut().skippedRanges()))
+            .and("tooLarge", result.tooLarge());
+    StringBuilder text = new StringBuilder(of(json).text());
     for (VarveScan range : result.leftOut().skipped()) {
-      ObjectNode bounds = json.withArray("skipped").addObject();
-      setKey(bounds, "start", range.start());
-      setKey(bounds, "end", range.end());
       VarveKey start = range.start();
+      ObjectNode bounds = JsonFields.of("start", start).and("end", range.end());
+      json.withArray("skipped").add(bounds);
       text.append("\nskipped: ")
           .append(
               start != null && range.equals(VarveScan.key(start))
@@ -350,27 +328,32 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     return new CommandOutput(json, text.toString());
   }
 
+  private static @Nullable Long unlessZero(long count) {
+    return count == 0 ? null : count;
+  }
+
   public static CommandOutput commit(WatchEvent.Commit commit, Secrets secrets) {
     ObjectNode json =
-        object().put(REVISION, commit.revision()).put("time", commit.time().toString());
-    if (commit.label() != null) {
-      json.put("label", commit.label());
-    }
-    var _ = attributed(json, commit.author(), commit.message());
+        JsonFields.of(REVISION, commit.revision())
+            .and("time", commit.time())
+            .and("label", commit.label())
+            .and("author", commit.author())
+            .and("message", commit.message());
     String start = commit.revision() + "\t";
     List<String> lines = new ArrayList<>();
     for (WatchEvent.DeletedRange range : commit.deletedRanges()) {
-      ObjectNode deleted = json.withArray("deletedRanges").addObject();
-      setKey(deleted, "start", range.start());
-      setKey(deleted, "end", range.end());
+      ObjectNode deleted = JsonFields.of("start", range.start()).and("end", range.end());
+      json.withArray("deletedRanges").add(deleted);
       lines.add(start + "deleted range " + deleted);
     }
     ArrayNode changes = json.putArray("changes");
     for (WatchEvent.Change change : commit.changes()) {
-      ObjectNode entry = withValue(keyed(change.key()), change.written());
+      ObjectNode entry =
+          JsonFields.of(KEY, change.key())
+              .and(VALUE, change.written())
+              .and(DELETED, change.deleted());
       boolean isHidden = !change.deleted() && secrets.hides(change.key());
-      changes.add(
-          change.deleted() ? entry.put(DELETED, true) : isHidden ? Secrets.masked(entry) : entry);
+      changes.add(isHidden ? Secrets.masked(entry) : entry);
       lines.add(
           start
               + KeyEscaping.writeLine(change.key().bytes())
@@ -378,34 +361,11 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
               + (isHidden ? "(secret changed)" : shown(change.written())));
     }
     for (WatchEvent.Renewal renewal : commit.renewals()) {
-      ObjectNode entry = keyed(renewal.key());
-      Instant until = renewal.expiresAt();
       json.withArray("renewals")
-          .add(until == null ? entry : entry.put("expiresAt", until.toString()));
+          .add(JsonFields.of(KEY, renewal.key()).and("expiresAt", renewal.expiresAt()));
       lines.add(start + KeyEscaping.writeLine(renewal.key().bytes()) + "\t(renewed)");
     }
     return new CommandOutput(json, String.join("\n", lines));
-  }
-
-  private static ObjectNode keyed(VarveKey key) {
-    ObjectNode json = object();
-    setKey(json, KEY, key);
-    return json;
-  }
-
-  private static void setKey(ObjectNode json, String name, @Nullable VarveKey key) {
-    if (key != null) {
-      json.set(name, KeyEscaping.toJson(key.bytes()));
-    }
-  }
-
-  static ObjectNode withValue(ObjectNode json, @Nullable VarveValue value) {
-    if (value != null) {
-      json.set("value", KeyEscaping.toJson(value.bytes()));
-      value.declaredContentType().ifPresent(type -> json.put("contentType", type));
-      value.expiresAt().ifPresent(time -> json.put("expiresAt", time.toString()));
-    }
-    return json;
   }
 
   static String shown(@Nullable VarveValue value) {

@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Prints results in the chosen form. */
 public final class Printer {
@@ -110,6 +111,14 @@ public final class Printer {
       }
     }
     return count;
+  }
+
+  /**
+   * Prints JSON objects, which the pretty format shows as a table of the fields in {@code columns}.
+   */
+  public long elements(List<String> columns, Stream<? extends JsonNode> objects) {
+    return table(
+        CommandOutput.header(columns), objects.map(json -> CommandOutput.element(json, columns)));
   }
 
   private void write(String text) throws IOException {

@@ -28,15 +28,15 @@ public final class QueueViews {
   private QueueViews() {}
 
   public static CommandOutput lock(String name, LockStatus status, Instant now) {
-    ObjectNode json = CommandOutput.object().put("name", name);
     VarveLock.Holder holder = status.holder();
-    if (holder != null) {
-      json.put("owner", holder.owner()).put("token", holder.token());
-    }
-    putTime(json, "since", status.since());
-    putTime(json, "expiresAt", status.expiresAt());
     List<String> waiters = status.waiters();
-    waiters.forEach(json.putArray("waiters")::add);
+    ObjectNode json =
+        JsonFields.of("name", name)
+            .and("owner", holder == null ? null : holder.owner())
+            .and("token", holder == null ? null : holder.token())
+            .and("since", status.since())
+            .and("expiresAt", status.expiresAt())
+            .and("waiters", waiters);
     String start =
         CommandOutput.column(name)
             + '\t'
@@ -56,14 +56,13 @@ public final class QueueViews {
 
   public static CommandOutput queue(String name, QueueStatus status, Instant now) {
     ObjectNode json =
-        CommandOutput.object()
-            .put("name", name)
-            .put("depth", status.depth())
-            .put("ready", status.ready())
-            .put("running", status.running())
-            .put("delayed", status.delayed())
-            .put("deadLetters", status.deadLetters());
-    putTime(json, "oldest", status.oldest());
+        JsonFields.of("name", name)
+            .and("depth", status.depth())
+            .and("ready", status.ready())
+            .and("running", status.running())
+            .and("delayed", status.delayed())
+            .and("deadLetters", status.deadLetters())
+            .and("oldest", status.oldest());
     String start =
         "%s\t%s\t%s\t%s\t%s\t%s\t"
             .formatted(
@@ -80,15 +79,12 @@ public final class QueueViews {
   /** Formats a job. The error is the last column in a pipe, and a second line on a terminal. */
   public static CommandOutput job(JobInfo job, boolean isSecret) {
     String state = job.state().name().toLowerCase(Locale.ROOT);
-    ObjectNode json =
-        CommandOutput.object()
-            .put("id", job.id())
-            .put("state", state)
-            .put("failures", job.failures());
-    putTime(json, "time", job.time());
-    if (job.error() != null) {
-      json.put("error", job.error());
-    }
+    JsonFields json =
+        JsonFields.of("id", job.id())
+            .and("state", state)
+            .and("failures", job.failures())
+            .and("time", job.time())
+            .and("error", job.error());
     String start =
         "%s\t%s\t%s\t%s\t"
             .formatted(CommandOutput.column(job.id()), state, job.failures(), time(job.time()));
@@ -99,7 +95,7 @@ public final class QueueViews {
       return new CommandOutput(Secrets.masked(json), start + "(secret)\t" + error);
     }
     return new CommandOutput(
-        CommandOutput.withValue(json, job.value()),
+        json.and("value", job.value()),
         start + CommandOutput.shown(job.value()) + '\t' + error,
         () ->
             start
@@ -111,12 +107,6 @@ public final class QueueViews {
     return text.codePointCount(0, text.length()) <= SHOWN_CHARACTERS
         ? text
         : text.substring(0, text.offsetByCodePoints(0, SHOWN_CHARACTERS)) + "...";
-  }
-
-  private static void putTime(ObjectNode json, String name, @Nullable Instant time) {
-    if (time != null) {
-      json.put(name, time.toString());
-    }
   }
 
   private static String time(@Nullable Instant time) {

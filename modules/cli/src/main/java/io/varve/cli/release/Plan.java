@@ -1,6 +1,7 @@
 package io.varve.cli.release;
 
 import io.varve.cli.output.CommandOutput;
+import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.Secrets;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
@@ -101,7 +102,7 @@ public record Plan(long revision, List<KeyDifference> differences) {
 
   /** Shows each difference, and who has last written its key if {@code apply} has not. */
   public CommandOutput show(VarveClient client, Secrets secrets) {
-    ObjectNode json = CommandOutput.object().put("plannedAt", revision);
+    ObjectNode json = JsonFields.of("plannedAt", revision);
     ArrayNode listed = json.putArray("differences");
     var text = new StringJoiner("\n");
     for (KeyDifference difference : differences) {

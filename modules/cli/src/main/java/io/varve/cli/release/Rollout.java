@@ -3,6 +3,7 @@ package io.varve.cli.release;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
+import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.Secrets;
 import io.varve.cli.release.Tally.Answer;
 import io.varve.client.UnknownOutcomeException;
@@ -58,7 +59,7 @@ public final class Rollout {
   private final RolloutOptions options;
   private final PrintStream err;
   private final String connection;
-  private final ObjectNode json = CommandOutput.object();
+  private final ObjectNode json = new JsonFields();
   private final StringJoiner story = new StringJoiner("; ");
   private Set<String> judges = Set.of();
   private boolean isOvertaken;

@@ -1,4 +1,4 @@
-package io.varve.cli.output;
+package io.varve.cli;
 
 import io.varve.client.EntryReader;
 import io.varve.client.VarveKey;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * and including a slash. Skipping a subfolder takes one request, however many keys the subfolder
  * contains.
  */
-public final class FolderLister {
+final class FolderLister {
   private static final int PAGE = 100;
   private static final byte SLASH = '/';
 
@@ -31,7 +31,7 @@ public final class FolderLister {
    * Creates a lister for a folder, whose name may be given with or without the trailing slash. An
    * empty name selects the top level.
    */
-  public FolderLister(EntryReader reader, byte[] folder) {
+  FolderLister(EntryReader reader, byte[] folder) {
     byte[] path = withSlash(folder);
     this.reader = reader;
     this.depth = path.length;
@@ -40,7 +40,7 @@ public final class FolderLister {
   }
 
   /** Returns the prefix of a folder, which ends with a slash unless it is empty. */
-  public static byte[] withSlash(byte[] folder) {
+  static byte[] withSlash(byte[] folder) {
     if (folder.length == 0 || folder[folder.length - 1] == SLASH) {
       return folder;
     }
@@ -60,14 +60,14 @@ public final class FolderLister {
    * Creates a lister for the keys and folders that begin with {@code prefix} and are in the same
    * folder as the last segment of the prefix.
    */
-  public static FolderLister startingWith(EntryReader reader, byte[] prefix) {
+  static FolderLister startingWith(EntryReader reader, byte[] prefix) {
     return prefix.length == 0
         ? new FolderLister(reader, prefix)
         : new FolderLister(reader, VarveKey.of(prefix), prefix.length);
   }
 
   /** Reads the keys and folders lazily. */
-  public Stream<VarveKey> read(Function<VarveScan, List<VarveScan>> readable) {
+  Stream<VarveKey> read(Function<VarveScan, List<VarveScan>> readable) {
     Iterator<VarveScan> parts = readable.apply(VarveScan.range(start, end)).iterator();
     isExhausted = true;
     return Stream.generate(() -> nextPage(parts))

@@ -1,4 +1,4 @@
-package io.varve.cli.output;
+package io.varve.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
