@@ -23,6 +23,12 @@ public @interface ApiErrors {
   @Retention(RetentionPolicy.RUNTIME)
   @interface InTransaction {}
 
+  /** An operation that reads the state at a revision that the request names. */
+  @ApiErrors({ErrorCode.REVISION_IN_FUTURE, ErrorCode.REVISION_PRUNED, ErrorCode.REVISION_LOST})
+  @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+  @Retention(RetentionPolicy.RUNTIME)
+  @interface AtRevision {}
+
   /** An operation that runs a list of operations in a transaction. */
   @ApiErrors({
     ErrorCode.NOT_A_NUMBER,

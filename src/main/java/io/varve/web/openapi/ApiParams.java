@@ -48,9 +48,7 @@ public final class ApiParams {
   @Retention(RetentionPolicy.RUNTIME)
   public @interface HoldId {}
 
-  /** The parameter that lets a restore destroy commits. */
-  @Target(ElementType.METHOD)
-  @Retention(RetentionPolicy.RUNTIME)
+  /** An operation that replaces the store. */
   @Parameter(
       name = "force",
       description =
@@ -58,7 +56,17 @@ public final class ApiParams {
               + " backup or in a new checkpoint.",
       schema = @Schema(type = "boolean", defaultValue = "false"),
       example = "false")
-  public @interface Force {}
+  @ApiErrors({
+    ErrorCode.BACKUP_UNAVAILABLE,
+    ErrorCode.UNKNOWN_FORMAT,
+    ErrorCode.JOB_RUNNING,
+    ErrorCode.PRECONDITION_FAILED,
+    ErrorCode.PRECONDITION_REQUIRED,
+    ErrorCode.DISK_FULL
+  })
+  @Target(ElementType.METHOD)
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface Restore {}
 
   /** An operation whose path has the id of a checkpoint. */
   @Parameter(

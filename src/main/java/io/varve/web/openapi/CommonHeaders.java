@@ -5,6 +5,7 @@ import static java.util.Map.entry;
 import io.swagger.v3.oas.models.headers.Header;
 import io.swagger.v3.oas.models.media.JsonSchema;
 import io.swagger.v3.oas.models.media.Schema;
+import io.swagger.v3.oas.models.responses.ApiResponse;
 import java.math.BigDecimal;
 import java.util.Map;
 import java.util.Set;
@@ -80,13 +81,13 @@ final class CommonHeaders {
     return new TreeMap<>(ALL);
   }
 
-  /** A reference to the header of this name in the components. */
-  static Header reference(String name) {
+  /** Adds a reference to the header of this name to a response. */
+  static void addTo(ApiResponse response, String name) {
     if (!ALL.containsKey(name)) {
       throw new IllegalArgumentException(
           "The OpenAPI document defines no header " + name + ". Add it to CommonHeaders.");
     }
-    return new Header().$ref("#/components/headers/" + name);
+    response.addHeaderObject(name, new Header().$ref("#/components/headers/" + name));
   }
 
   private static Header always(String description, Schema<?> schema, Object example) {

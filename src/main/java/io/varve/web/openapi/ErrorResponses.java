@@ -30,7 +30,6 @@ import org.springframework.web.method.HandlerMethod;
 final class ErrorResponses implements OperationCustomizer {
   static final String PROBLEM_JSON = "application/problem+json";
 
-  private static final String FIRST_ERROR = "400";
   private static final String PROBLEM = "#/components/schemas/Problem";
 
   /** An error code in a description that {@link #describe} has written. */
@@ -69,9 +68,6 @@ final class ErrorResponses implements OperationCustomizer {
                 operation
                     .getResponses()
                     .addApiResponse(Integer.toString(status), toResponse(codes)));
-    MergedAnnotations.from(handler.getMethod()).stream(ApiResponseHeaders.class)
-        .flatMap(headers -> Stream.of(headers.getStringArray("value")))
-        .forEach(name -> addHeader(operation, name));
     return operation;
   }
 
@@ -88,7 +84,7 @@ final class ErrorResponses implements OperationCustomizer {
         .getResponses()
         .replaceAll(
             (status, response) -> {
-              if (status.compareTo(FIRST_ERROR) < 0) {
+              if (!isError(status)) {
                 return response;
               }
               String name = componentName(status, response);
@@ -142,15 +138,13 @@ final class ErrorResponses implements OperationCustomizer {
             .description(describe(codes))
             .content(new Content().addMediaType(PROBLEM_JSON, body));
     if (codes.stream().anyMatch(ErrorResponses::hasRetryAfter)) {
-      response.addHeaderObject(
-          CommonHeaders.RETRY_AFTER, CommonHeaders.reference(CommonHeaders.RETRY_AFTER));
+      CommonHeaders.addTo(response, CommonHeaders.RETRY_AFTER);
     }
     if (codes.contains(ErrorCode.UNAUTHENTICATED)) {
-      response.addHeaderObject(
-          CommonHeaders.WWW_AUTHENTICATE, CommonHeaders.reference(CommonHeaders.WWW_AUTHENTICATE));
+      CommonHeaders.addTo(response, CommonHeaders.WWW_AUTHENTICATE);
     }
     if (codes.contains(ErrorCode.PRECONDITION_FAILED)) {
-      response.addHeaderObject(CommonHeaders.ETAG, CommonHeaders.reference(CommonHeaders.ETAG));
+      CommonHeaders.addTo(response, CommonHeaders.ETAG);
     }
     return response;
   }
@@ -177,14 +171,7 @@ final class ErrorResponses implements OperationCustomizer {
     };
   }
 
-  private static void addHeader(Operation operation, String name) {
-    operation
-        .getResponses()
-        .forEach(
-            (status, response) -> {
-              if (status.compareTo(FIRST_ERROR) < 0) {
-                response.addHeaderObject(name, CommonHeaders.reference(name));
-              }
-            });
+  static boolean isError(String status) {
+    return status.compareTo("400") >= 0;
   }
 }

@@ -15,11 +15,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Derives from our records which properties are required: all components that are not
- * {@code @Nullable}. A nullable component is left out when it is null. In a record that writes
- * every component, a nullable component is required too, and may be null.
+ * Completes the schemas of our records with their {@link Doc}s, and derives which properties are
+ * required: all components that are not {@code @Nullable}. A nullable component is left out when it
+ * is null. In a record that writes every component, a nullable component is required too, and may
+ * be null.
  */
 @Component
 final class RecordSchemas implements ModelConverter {
@@ -51,20 +53,17 @@ final class RecordSchemas implements ModelConverter {
         type.isAnnotationPresent(JsonInclude.class)
             && type.getAnnotation(JsonInclude.class).value() == JsonInclude.Include.ALWAYS;
     Set<String> required = new TreeSet<>();
-    if (model.getRequired() != null) {
-      required.addAll(model.getRequired());
-    }
     for (RecordComponent component : type.getRecordComponents()) {
       // List the properties in the order of their declaration.
       Schema<?> property = model.getProperties().remove(component.getName());
       if (property != null) {
-        model.addProperty(component.getName(), property);
+        model.addProperty(component.getName(), describe(property, component));
       }
       if (component.getType() == Duration.class) {
         model.getProperties().computeIfPresent(component.getName(), (_, d) -> isoDuration(d));
       }
       boolean isNullable = component.getAnnotatedType().isAnnotationPresent(Nullable.class);
-      if (!isNullable || writesNull) {
+      if (!isNullable || writesNull || component.isAnnotationPresent(Doc.Required.class)) {
         required.add(component.getName());
       }
       if (isNullable && writesNull) {
@@ -72,6 +71,19 @@ final class RecordSchemas implements ModelConverter {
       }
     }
     model.setRequired(model.getProperties().keySet().stream().filter(required::contains).toList());
+  }
+
+  private static Schema<?> describe(Schema<?> property, RecordComponent component) {
+    String description = CommonFields.description(component);
+    if (description != null) {
+      property.setDescription(description);
+    }
+    String example = CommonFields.example(component);
+    if (example != null) {
+      boolean isText = property.get$ref() != null || property.getTypes().contains("string");
+      property.setExample(isText ? example : JsonMapper.shared().readValue(example, Object.class));
+    }
+    return property;
   }
 
   /**

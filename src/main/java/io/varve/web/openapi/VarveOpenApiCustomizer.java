@@ -176,6 +176,9 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
     if (parameter.getIn() == null) {
       parameter.setIn(ParameterIn.QUERY.toString());
     }
+    if (parameter.getIn().equals(ParameterIn.PATH.toString())) {
+      parameter.setRequired(true);
+    }
     if (parameter.getSchema() == null) {
       parameter.setSchema(new JsonSchema().types(Set.of("string")));
     }
@@ -222,8 +225,7 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
   }
 
   private static void addCommonHeaders(ApiResponse response) {
-    CommonHeaders.ALWAYS.forEach(
-        name -> response.addHeaderObject(name, CommonHeaders.reference(name)));
+    CommonHeaders.ALWAYS.forEach(name -> CommonHeaders.addTo(response, name));
     response.setHeaders(new TreeMap<>(response.getHeaders()));
   }
 
