@@ -30,6 +30,7 @@ import io.varve.web.http.RevisionHeaders;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.ApiResult;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
@@ -191,18 +192,9 @@ final class ArchiveController {
       description = "An archive from `GET /v1/admin/backup`.",
       required = true,
       content = @Content(mediaType = TAR, schema = @Schema(type = "string", format = "binary")))
-  @ApiErrors({
-    ErrorCode.BACKUP_DAMAGED,
-    ErrorCode.BACKUP_KEY_MISSING,
-    ErrorCode.BACKUP_UNAVAILABLE,
-    ErrorCode.UNKNOWN_FORMAT,
-    ErrorCode.JOB_RUNNING,
-    ErrorCode.PRECONDITION_FAILED,
-    ErrorCode.PRECONDITION_REQUIRED,
-    ErrorCode.DISK_FULL
-  })
-  @ApiParams.Force
-  @ApiResponse(responseCode = "200", description = "The backup was restored.")
+  @ApiErrors({ErrorCode.BACKUP_DAMAGED, ErrorCode.BACKUP_KEY_MISSING})
+  @ApiParams.Restore
+  @ApiResult("The backup was restored.")
   @ServedBy(ServedBy.Node.LOCAL)
   @PostMapping(
       path = "/v1/admin/restore",

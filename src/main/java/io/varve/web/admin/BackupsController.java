@@ -3,7 +3,6 @@ package io.varve.web.admin;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.ParameterIn;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.backup.BackupLocation;
 import io.varve.backup.ContinuousBackup;
@@ -15,8 +14,11 @@ import io.varve.model.StoreId;
 import io.varve.model.api.ErrorCode;
 import io.varve.store.StoreManager;
 import io.varve.web.auth.Requires;
+import io.varve.web.http.GetJson;
+import io.varve.web.http.PostJson;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.ApiResult;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
 import java.time.InstantSource;
@@ -25,9 +27,6 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -70,9 +69,9 @@ final class BackupsController {
           "Lists the stores that have a backup at `varve.backup.url`, and the"
               + " periods that can be restored for each store.")
   @ApiErrors({ErrorCode.BACKUP_NOT_FOUND, ErrorCode.BACKUP_UNAVAILABLE})
-  @ApiResponse(responseCode = "200", description = "The stores and periods that can be restored.")
+  @ApiResult("The stores and periods that can be restored.")
   @Requires(Requires.Permission.OPERATE)
-  @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  @GetJson(PATH)
   BackupsJson listBackups() {
     ContinuousBackup enabled = requireEnabled();
     StoreId open = stores.storeId();
@@ -101,24 +100,11 @@ final class BackupsController {
       description =
           "The id of the open store, in quotes. Required unless the body contains the id.",
       example = "\"\\\"3f2a9c01d4e5b678\\\"\"")
-  @ApiErrors({
-    ErrorCode.BACKUP_NOT_FOUND,
-    ErrorCode.BACKUP_DAMAGED,
-    ErrorCode.BACKUP_KEY_MISSING,
-    ErrorCode.BACKUP_UNAVAILABLE,
-    ErrorCode.UNKNOWN_FORMAT,
-    ErrorCode.JOB_RUNNING,
-    ErrorCode.PRECONDITION_FAILED,
-    ErrorCode.PRECONDITION_REQUIRED,
-    ErrorCode.DISK_FULL
-  })
-  @ApiParams.Force
-  @ApiResponse(responseCode = "200", description = "The moment was restored.")
+  @ApiErrors({ErrorCode.BACKUP_NOT_FOUND, ErrorCode.BACKUP_DAMAGED, ErrorCode.BACKUP_KEY_MISSING})
+  @ApiParams.Restore
+  @ApiResult("The moment was restored.")
   @ServedBy(ServedBy.Node.LOCAL)
-  @PostMapping(
-      path = PATH + "/restore",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @PostJson(PATH + "/restore")
   CheckpointJson.Restored restoreBackup(ApiRequest request, @RequestBody BackupsJson.Restore body) {
     replacement.requireStandalone();
     ContinuousBackup enabled = requireEnabled();

@@ -3,7 +3,6 @@ package io.varve.web.admin;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.ParameterIn;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.checkpoint.CheckpointManifest;
 import io.varve.checkpoint.CheckpointOrigin;
@@ -12,10 +11,12 @@ import io.varve.jobs.CheckpointJob;
 import io.varve.jobs.JobRunner;
 import io.varve.model.api.ErrorCode;
 import io.varve.web.auth.Requires;
+import io.varve.web.http.GetJson;
+import io.varve.web.http.PostJson;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
-import io.varve.web.openapi.ApiResponseHeaders;
+import io.varve.web.openapi.ApiResult;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletRequest;
@@ -25,7 +26,6 @@ import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -62,9 +62,9 @@ final class CheckpointsController {
   }
 
   @Operation(summary = "List the checkpoints")
-  @ApiResponse(responseCode = "200", description = "The checkpoints.")
+  @ApiResult("The checkpoints.")
   @Requires(Requires.Permission.OPERATE)
-  @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  @GetJson(PATH)
   CheckpointJson.Listing listCheckpoints() {
     return CheckpointJson.Listing.of(checkpoints.list());
   }
@@ -75,8 +75,7 @@ final class CheckpointsController {
           "Copies the newest state of the store into a new directory, and verifies the copy if the"
               + " settings require it. Reads and writes continue meanwhile.")
   @ApiErrors({ErrorCode.JOB_RUNNING, ErrorCode.CHECKPOINT_DAMAGED, ErrorCode.DISK_FULL})
-  @ApiResponse(responseCode = "201", description = "The checkpoint was created.")
-  @ApiResponseHeaders("Location")
+  @ApiResult(value = "The checkpoint was created.", created = true)
   @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
   ResponseEntity<CheckpointJson.Details> createCheckpoint(HttpServletRequest request) {
@@ -88,9 +87,9 @@ final class CheckpointsController {
 
   @Operation(summary = "Read the description of a checkpoint")
   @ApiParams.CheckpointId
-  @ApiResponse(responseCode = "200", description = "The checkpoint.")
+  @ApiResult("The checkpoint.")
   @Requires(Requires.Permission.OPERATE)
-  @GetMapping(path = PATH + "/{id}", produces = MediaType.APPLICATION_JSON_VALUE)
+  @GetJson(PATH + "/{id}")
   CheckpointJson.Details getCheckpoint(@PathVariable String id) {
     return CheckpointJson.Details.of(checkpoints.get(id));
   }
@@ -98,7 +97,7 @@ final class CheckpointsController {
   @Operation(summary = "Delete a checkpoint")
   @ApiParams.CheckpointId
   @ApiErrors(ErrorCode.JOB_RUNNING)
-  @ApiResponse(responseCode = "204", description = "The checkpoint was deleted.")
+  @ApiResult("The checkpoint was deleted.")
   @DeleteMapping(path = PATH + "/{id}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void deleteCheckpoint(@PathVariable String id) {
@@ -116,9 +115,7 @@ final class CheckpointsController {
               + " Changes nothing.")
   @ApiParams.CheckpointId
   @ApiErrors({ErrorCode.JOB_RUNNING, ErrorCode.UNKNOWN_FORMAT})
-  @ApiResponse(
-      responseCode = "200",
-      description = "The result. Corruption is reported here, not as an error.")
+  @ApiResult("The result. Corruption is reported here, not as an error.")
   @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = PATH + "/{id}/verify", produces = MediaType.APPLICATION_JSON_VALUE)
   CheckpointJson.Verification verifyCheckpoint(@PathVariable String id) {
@@ -142,21 +139,10 @@ final class CheckpointsController {
       description =
           "The id of the open store, in quotes. Required unless the body contains the id.",
       example = "\"\\\"3f2a9c01d4e5b678\\\"\"")
-  @ApiErrors({
-    ErrorCode.BACKUP_UNAVAILABLE,
-    ErrorCode.CHECKPOINT_DAMAGED,
-    ErrorCode.UNKNOWN_FORMAT,
-    ErrorCode.JOB_RUNNING,
-    ErrorCode.PRECONDITION_FAILED,
-    ErrorCode.PRECONDITION_REQUIRED,
-    ErrorCode.DISK_FULL
-  })
-  @ApiParams.Force
-  @ApiResponse(responseCode = "200", description = "The checkpoint was restored.")
-  @PostMapping(
-      path = PATH + "/{id}/restore",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiErrors(ErrorCode.CHECKPOINT_DAMAGED)
+  @ApiParams.Restore
+  @ApiResult("The checkpoint was restored.")
+  @PostJson(PATH + "/{id}/restore")
   CheckpointJson.Restored restoreCheckpoint(
       ApiRequest request,
       @PathVariable String id,

@@ -4,7 +4,6 @@ import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.cluster.ClusterNode;
 import io.varve.cluster.consistency.DigestComparison;
@@ -16,8 +15,11 @@ import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.web.auth.Requires;
+import io.varve.web.http.GetJson;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.ServedBy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -27,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.DeleteMapping;
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -70,10 +71,10 @@ final class ClusterController {
       description =
           "Returns the nodes of the cluster and its leader, as this node knows"
               + " them. A standalone store has no nodes and no leader.")
-  @ApiResponse(responseCode = "200", description = "The state of the cluster.")
+  @ApiResult("The state of the cluster.")
   @Requires(Requires.Permission.AUTHENTICATED)
   @ServedBy(ServedBy.Node.LOCAL)
-  @GetMapping(path = "/v1/cluster", produces = MediaType.APPLICATION_JSON_VALUE)
+  @GetJson("/v1/cluster")
   ClusterJson getCluster() {
     return member == null
         ? new ClusterJson(null, null, null, null, null, null, List.of(), null)
@@ -86,7 +87,7 @@ final class ClusterController {
           "The node must be running, and must not belong to a cluster. The call"
               + " waits until the node has a copy of the store. Use the same call to add"
               + " a former member again after it has lost its disk.")
-  @ApiResponse(responseCode = "204", description = "The node is a member.")
+  @ApiResult("The node is a member.")
   @ApiErrors(ErrorCode.NOT_FOUND)
   @ServedBy(forwarding = ServedBy.Forwarding.LONG)
   @PostMapping(path = MEMBERS, consumes = MediaType.APPLICATION_JSON_VALUE)
@@ -124,10 +125,9 @@ final class ClusterController {
   @Parameter(
       name = "id",
       in = ParameterIn.PATH,
-      required = true,
       description = "The id of the node.",
       example = "n3")
-  @ApiResponse(responseCode = "204", description = "The node is no longer a member.")
+  @ApiResult("The node is no longer a member.")
   @ApiErrors(ErrorCode.NOT_FOUND)
   @DeleteMapping(path = MEMBERS + "/{id}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
@@ -140,7 +140,7 @@ final class ClusterController {
       description =
           "You need not call this before you stop a node, because a stopping leader"
               + " transfers its leadership automatically.")
-  @ApiResponse(responseCode = "204", description = "Another node leads the cluster.")
+  @ApiResult("Another node leads the cluster.")
   @ApiErrors(ErrorCode.NOT_FOUND)
   @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = "/v1/admin/cluster/transfer", consumes = MediaType.APPLICATION_JSON_VALUE)
@@ -157,9 +157,7 @@ final class ClusterController {
               + " majority stops serving, and copies the store from another node. The"
               + " call waits for the digests, but not for such a repair. The node that"
               + " receives the call runs the comparison, even if it is not the leader.")
-  @ApiResponse(
-      responseCode = "200",
-      description = "The result. A difference is reported here, not as an error.")
+  @ApiResult("The result. A difference is reported here, not as an error.")
   @ApiErrors(ErrorCode.NOT_FOUND)
   @Requires(Requires.Permission.OPERATE)
   @ServedBy(ServedBy.Node.LOCAL)
@@ -170,33 +168,27 @@ final class ClusterController {
 
   @Schema(name = "Cluster", description = "A cluster of nodes that hold the same store.")
   record ClusterJson(
-      @Schema(
-              description = "The name of the cluster; omitted for a standalone store.",
-              example = "varve")
+      @Doc("The name of the cluster; omitted for a standalone store.") @Doc.Example("varve")
           @Nullable String name,
-      @Schema(description = "The node that responds.", example = "n1") @Nullable String node,
-      @Schema(description = "The state of the node that responds.", example = "FOLLOWER")
+      @Doc("The node that responds.") @Doc.Example("n1") @Nullable String node,
+      @Doc("The state of the node that responds.") @Doc.Example("FOLLOWER")
           @Nullable MemberState state,
-      @Schema(description = "The current term, which rises with each election.", example = "3")
+      @Doc("The current term, which rises with each election.") @Doc.Example("3")
           @Nullable Long term,
-      @Schema(
-              description =
-                  "The node that leads the cluster and takes the writes; omitted if it is unknown.",
-              example = "n2")
+      @Doc("The node that leads the cluster and takes the writes; omitted if it is unknown.")
+          @Doc.Example("n2")
           @Nullable String leader,
-      @Schema(
-              description =
-                  "An upper bound on how far the state of this node is behind the leader; 0"
-                      + " on the leader.",
-              example = "PT0.05S")
+      @Doc(
+              "An upper bound on how far the state of this node is behind the leader; 0 on the"
+                  + " leader.")
+          @Doc.Example("PT0.05S")
           @Nullable Duration lag,
-      @Schema(description = "The nodes of the cluster.") List<MemberJson> members,
-      @Schema(
-              description =
-                  "The problems that would keep the cluster from serving after the loss of"
-                      + " a node, as sentences for operators. Empty if this node knows of no"
-                      + " problem; omitted for a standalone store.",
-              example = "[\"Node n2 cannot reach the HTTP API of node n3 at 10.0.0.3:8080.\"]")
+      @Doc("The nodes of the cluster.") List<MemberJson> members,
+      @Doc(
+              "The problems that would keep the cluster from serving after the loss of a node, as"
+                  + " sentences for operators. Empty if this node knows of no problem; omitted for"
+                  + " a standalone store.")
+          @Doc.Example("[\"Node n2 cannot reach the HTTP API of node n3 at 10.0.0.3:8080.\"]")
           @Nullable List<String> failoverProblems) {
     static ClusterJson of(ClusterStatus status, List<String> failoverProblems) {
       return new ClusterJson(
@@ -213,34 +205,24 @@ final class ClusterController {
 
   @Schema(name = "ClusterMember", description = "A node of the cluster.")
   record MemberJson(
-      @Schema(description = "The id of the node.", example = "n1") String id,
-      @Schema(
-              description = "The address for connections from other nodes.",
-              example = "10.0.0.1:9600")
+      @Doc("The id of the node.") @Doc.Example("n1") String id,
+      @Doc("The address for connections from other nodes.") @Doc.Example("10.0.0.1:9600")
           String address,
-      @Schema(description = "The address of the node's HTTP API.", example = "10.0.0.1:8080")
-          String http,
-      @Schema(
-              description =
-                  "The entries of the Raft log that the node has not confirmed yet; only the"
-                      + " leader reports this.",
-              example = "0")
+      @Doc("The address of the node's HTTP API.") @Doc.Example("10.0.0.1:8080") String http,
+      @Doc(
+              "The entries of the Raft log that the node has not confirmed yet; only the leader"
+                  + " reports this.")
+          @Doc.Example("0")
           @Nullable Long missing,
-      @Schema(
-              description =
-                  "The time since the node last responded; omitted if the responding node"
-                      + " has no contact with it.",
-              example = "PT0.012S")
+      @Doc(
+              "The time since the node last responded; omitted if the responding node has no"
+                  + " contact with it.")
+          @Doc.Example("PT0.012S")
           @Nullable Duration silent,
-      @Schema(
-              description =
-                  "The state that the node has last reported; omitted if it is unreachable.",
-              example = "LEADER")
+      @Doc("The state that the node has last reported; omitted if it is unreachable.")
+          @Doc.Example("LEADER")
           @Nullable MemberState state,
-      @Schema(
-              description = "Whether the node responded to the last probe from this node.",
-              example = "true")
-          boolean reachable) {
+      @Doc("Whether the node responded to the last probe from this node.") boolean reachable) {
     static MemberJson of(MemberStatus status) {
       Member member = status.member();
       return new MemberJson(
@@ -256,28 +238,22 @@ final class ClusterController {
 
   @Schema(description = "A node to add to the cluster.")
   record NewMember(
-      @Schema(description = "The id of the node, as in its own settings.", example = "n4")
-          @Nullable String id,
-      @Schema(
-              description = "The address for connections from other nodes.",
-              example = "10.0.0.4:9600")
+      @Doc("The id of the node, as in its own settings.") @Doc.Example("n4") @Nullable String id,
+      @Doc("The address for connections from other nodes.") @Doc.Example("10.0.0.4:9600")
           @Nullable String address,
-      @Schema(description = "The address of the node's HTTP API.", example = "10.0.0.4:8080")
+      @Doc("The address of the node's HTTP API.") @Doc.Example("10.0.0.4:8080")
           @Nullable String http) {}
 
   @Schema(description = "The node that should lead the cluster.")
   record NextLeader(
-      @Schema(
-              description = "The id of the node. By default, the cluster chooses a node.",
-              example = "n2")
+      @Doc("The id of the node. By default, the cluster chooses a node.") @Doc.Example("n2")
           @Nullable String to) {}
 
   @Schema(name = "NodeComparison", description = "The digests of all nodes at one revision.")
   record ComparisonJson(
-      @Schema(description = "Whether every node has the same digest.", example = "true") boolean ok,
-      @Schema(description = "The revision at which the nodes were compared.", example = "913")
-          long revision,
-      @Schema(description = "The nodes of the cluster, ordered by id.") List<NodeJson> nodes) {
+      @Doc("Whether every node has the same digest.") boolean ok,
+      @Doc("The revision at which the nodes were compared.") long revision,
+      @Doc("The nodes of the cluster, ordered by id.") List<NodeJson> nodes) {
     static ComparisonJson of(DigestComparison comparison) {
       List<NodeJson> nodes =
           comparison.nodes().stream().map(node -> NodeJson.of(node, comparison)).toList();
@@ -290,21 +266,18 @@ final class ClusterController {
 
   @Schema(name = "ComparedNode", description = "The result of the comparison for one node.")
   record NodeJson(
-      @Schema(description = "The id of the node.", example = "n1") String id,
-      @Schema(
-              description =
-                  "`AGREES` or `DIFFERS` compares the node with the majority of all members."
-                      + " `UNDECIDED` means that there is no majority, and `UNAVAILABLE` that the"
-                      + " node has no digest. Only a node that differs is repaired.",
-              example = "AGREES")
+      @Doc("The id of the node.") @Doc.Example("n1") String id,
+      @Doc(
+              "`AGREES` or `DIFFERS` compares the node with the majority of all members."
+                  + " `UNDECIDED` means that there is no majority, and `UNAVAILABLE` that the node"
+                  + " has no digest. Only a node that differs is repaired.")
+          @Doc.Example("AGREES")
           DigestComparison.Verdict verdict,
-      @Schema(description = "The number of keys; omitted without a digest.", example = "4200")
+      @Doc("The number of keys; omitted without a digest.") @Doc.Example("4200")
           @Nullable Long keys,
-      @Schema(description = "The SHA-256 digest of the node, if it has one.", example = DIGEST)
+      @Doc("The SHA-256 digest of the node, if it has one.") @Doc.Example(DIGEST)
           @Nullable String digest,
-      @Schema(
-              description = "The reason why the node has no digest.",
-              example = "The node cannot be reached.")
+      @Doc("The reason why the node has no digest.") @Doc.Example("The node cannot be reached.")
           @Nullable String problem) {
     static NodeJson of(DigestComparison.Node node, DigestComparison comparison) {
       StateDigest digest = node.digest();

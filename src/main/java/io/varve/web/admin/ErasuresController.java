@@ -2,7 +2,6 @@ package io.varve.web.admin;
 
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.backup.ContinuousBackup;
 import io.varve.jobs.ErasureJob;
@@ -14,9 +13,13 @@ import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
+import io.varve.web.http.GetJson;
+import io.varve.web.http.PostJson;
 import io.varve.web.json.Bytes;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
 import java.time.Instant;
@@ -25,9 +28,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.http.HttpStatus;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
@@ -69,13 +69,8 @@ final class ErasuresController {
               + " to the present; other keys keep their history. Requires the role `admin`. With"
               + " `all`, the call also requires the role `writer` on the keys.")
   @ApiErrors({ErrorCode.DISK_FULL, ErrorCode.RANGE_IS_MIRRORED, ErrorCode.RANGE_IS_RESERVED})
-  @ApiResponse(
-      responseCode = "202",
-      description = "The erasure was ordered, and will be carried out even after a restart.")
-  @PostMapping(
-      path = "/v1/admin/erase",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult("The erasure was ordered, and will be carried out even after a restart.")
+  @PostJson("/v1/admin/erase")
   @ResponseStatus(HttpStatus.ACCEPTED)
   ErasureJson erase(ApiRequest request, @RequestBody EraseRequest body) {
     KeySelection keys = KeySelection.of(body.key(), body.prefix());
@@ -101,9 +96,9 @@ final class ErasuresController {
       description =
           "Lists all pending erasures and the last 100 finished erasures, and shows"
               + " what each pending erasure waits for. Any node of a cluster can respond.")
-  @ApiResponse(responseCode = "200", description = "The erasures.")
+  @ApiResult("The erasures.")
   @ServedBy(ServedBy.Node.LOCAL)
-  @GetMapping(path = "/v1/admin/erasures", produces = MediaType.APPLICATION_JSON_VALUE)
+  @GetJson("/v1/admin/erasures")
   Listing listErasures() {
     return new Listing(
         pools.job(job::list).stream().map(status -> describe(status, null)).toList());
@@ -147,80 +142,60 @@ final class ErasuresController {
 
   @Schema(description = "The keys to erase: `key` or `prefix`.")
   record EraseRequest(
-      @Schema(description = "One key.", example = "secrets/stripe") @Nullable Bytes key,
-      @Schema(description = "All keys with this prefix.", example = "users/42/")
-          @Nullable Bytes prefix,
-      @Schema(
-              description =
-                  "Also erases the current values, by deleting the keys first, and the jobs of the"
-                      + " queues with these names.",
-              example = "false")
+      @Doc("One key.") @Doc.Example("secrets/stripe") @Nullable Bytes key,
+      @Doc("All keys with this prefix.") @Doc.Example("users/42/") @Nullable Bytes prefix,
+      @Doc(
+              "Also erases the current values, by deleting the keys first, and the jobs of the"
+                  + " queues with these names.")
+          @Doc.Example("false")
           @Nullable Boolean all) {}
 
   @Schema(name = "Erasures", description = "The erasures.")
-  record Listing(@Schema(description = "The erasures, newest first.") List<ErasureJson> erasures) {}
+  record Listing(@Doc("The erasures, newest first.") List<ErasureJson> erasures) {}
 
   @Schema(name = "Erasure", description = "An erasure.")
   record ErasureJson(
-      @Schema(
-              description =
-                  "The revision at which the erasure was ordered, which identifies the erasure.",
-              example = "914")
+      @Doc("The revision at which the erasure was ordered, which identifies the erasure.")
+          @Doc.Example("914")
           long revision,
-      @Schema(
-              description =
-                  "The state of the erasure: `done` once neither a member nor the continuous backup"
-                      + " holds a copy of the data.",
-              allowableValues = {"pending", "done"},
-              example = "pending")
+      @Doc(
+              "The state of the erasure: `done` once neither a member nor the continuous backup"
+                  + " holds a copy of the data.")
+          @Doc.Example("pending")
+          @Schema(allowableValues = {"pending", "done"})
           String state,
-      @Schema(
-              description = "The erased key; omitted if a prefix is erased.",
-              example = "secrets/stripe")
+      @Doc("The erased key; omitted if a prefix is erased.") @Doc.Example("secrets/stripe")
           @Nullable Bytes key,
-      @Schema(
-              description = "The erased prefix; omitted if a single key is erased.",
-              example = "users/42/")
+      @Doc("The erased prefix; omitted if a single key is erased.") @Doc.Example("users/42/")
           @Nullable Bytes prefix,
-      @Schema(
-              description = "The time when the erasure was ordered.",
-              example = "2026-11-24T10:45:00Z")
+      @Doc("The time when the erasure was ordered.") @Doc.Example("2026-11-24T10:45:00Z")
           Instant time,
-      @Schema(
-              description =
-                  "The remaining copies that the erasure waits for; empty once the erasure"
-                      + " is done.")
+      @Doc("The remaining copies that the erasure waits for; empty once the erasure is done.")
           List<ObstacleJson> waitingFor,
-      @Schema(
-              description = "The places where copies remain that Varve cannot erase.",
-              example = "[\"Backup files have the data until you delete them.\"]")
+      @Doc("The places where copies remain that Varve cannot erase.")
+          @Doc.Example("[\"Backup files have the data until you delete them.\"]")
           List<String> copiesOutside,
-      @Schema(description = "What the keys had; present only in the response to the order.")
+      @Doc("What the keys had; present only in the response to the order.")
           @Nullable FoundJson found) {}
 
   @Schema(
       name = "ErasureFindings",
       description = "What the keys of an erasure had when it was ordered.")
   record FoundJson(
-      @Schema(
-              description =
-                  "The number of old values and jobs that are removed. With 0, the name may be"
-                      + " misspelled; files are still cleared of pruned values and finished jobs.",
-              example = "3")
+      @Doc(
+              "The number of old values and jobs that are removed. With 0, the name may be"
+                  + " misspelled; files are still cleared of pruned values and finished jobs.")
+          @Doc.Example("3")
           long oldValues,
-      @Schema(
-              description = "The number of values that stay, because they are current.",
-              example = "1")
+      @Doc("The number of values that stay, because they are current.") @Doc.Example("1")
           long currentValues,
-      @Schema(
-              description = "The names of the tags that refuse the erased keys from now on.",
-              example = "[\"release-41\"]")
+      @Doc("The names of the tags that refuse the erased keys from now on.")
+          @Doc.Example("[\"release-41\"]")
           List<String> tags,
-      @Schema(
-              description =
-                  "The first 100 queues whose jobs stay: queues with the erased names, and the"
-                      + " queue `mail` if the prefix is `mail/`.",
-              example = "[\"mail\"]")
+      @Doc(
+              "The first 100 queues whose jobs stay: queues with the erased names, and the queue"
+                  + " `mail` if the prefix is `mail/`.")
+          @Doc.Example("[\"mail\"]")
           List<String> queues) {
     static FoundJson of(ErasureJob.Outcome outcome) {
       Erasure.Ordered ordered = outcome.found();
@@ -236,19 +211,15 @@ final class ErasuresController {
       name = "ErasureObstacle",
       description = "An object that still holds a copy of the data, or may hold a copy.")
   record ObstacleJson(
-      @Schema(
-              description =
-                  "The kind of the object. A `HOLD` or a `CHECKPOINT` stays until you remove it.",
-              example = "HOLD")
+      @Doc("The kind of the object. A `HOLD` or a `CHECKPOINT` stays until you remove it.")
+          @Doc.Example("HOLD")
           Erasure.Obstacle.Kind kind,
-      @Schema(
-              description =
-                  "The name of the queue, or the id of the hold, checkpoint or node, or of the"
-                      + " store whose backup keeps the data; otherwise omitted.",
-              example = "3f2a9c01d4e5b678")
+      @Doc(
+              "The name of the queue, or the id of the hold, checkpoint or node, or of the store"
+                  + " whose backup keeps the data; otherwise omitted.")
+          @Doc.Example("3f2a9c01d4e5b678")
           @Nullable String name,
-      @Schema(
-              description = "A description of the object, and of how its copy will be removed.",
-              example = "Hold 3f2a9c01d4e5b678 keeps revision 905.")
+      @Doc("A description of the object, and of how its copy will be removed.")
+          @Doc.Example("Hold 3f2a9c01d4e5b678 keeps revision 905.")
           String detail) {}
 }

@@ -1,24 +1,23 @@
 package io.varve.web.admin;
 
-import static io.swagger.v3.oas.annotations.media.Schema.RequiredMode.REQUIRED;
-
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.model.api.ErrorCode;
 import io.varve.model.history.Hold;
 import io.varve.mvcc.RevisionHolds;
 import io.varve.store.StoreManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.FieldValidation;
+import io.varve.web.http.GetJson;
+import io.varve.web.http.PostJson;
 import io.varve.web.json.BoundsJson;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
-import io.varve.web.openapi.ApiResponseHeaders;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import java.time.Duration;
@@ -31,9 +30,7 @@ import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
-import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.ResponseStatus;
@@ -62,13 +59,9 @@ final class HoldsController {
           "Keeps the revision readable until the hold expires or is released. The"
               + " hold protects the revision from prune, and survives restarts. If the"
               + " commit log is off and a crash loses the revision, the hold ends.")
-  @ApiErrors({ErrorCode.REVISION_IN_FUTURE, ErrorCode.REVISION_PRUNED, ErrorCode.REVISION_LOST})
-  @ApiResponse(responseCode = "201", description = "The revision is held.")
-  @ApiResponseHeaders("Location")
-  @PostMapping(
-      path = PATH,
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiErrors.AtRevision
+  @ApiResult(value = "The revision is held.", created = true)
+  @PostJson(PATH)
   ResponseEntity<HoldJson> addHold(HttpServletRequest request, @RequestBody AddRequest body) {
     Duration ttl = ttl(body.ttl());
     String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
@@ -80,16 +73,16 @@ final class HoldsController {
   }
 
   @Operation(summary = "List the holds")
-  @ApiResponse(responseCode = "200", description = "The holds in force.")
-  @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult("The holds in force.")
+  @GetJson(PATH)
   HoldJson.Listing listHolds() {
     return HoldJson.Listing.of(holds().list());
   }
 
   @Operation(summary = "Read a hold")
   @ApiParams.HoldId
-  @ApiResponse(responseCode = "200", description = "The hold.")
-  @GetMapping(path = PATH + "/{id}", produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult("The hold.")
+  @GetJson(PATH + "/{id}")
   HoldJson getHold(@PathVariable String id) {
     return HoldJson.of(holds().find(id));
   }
@@ -98,7 +91,7 @@ final class HoldsController {
       summary = "Renew a hold",
       description = "The new duration starts now, and may be shorter than the previous duration.")
   @ApiParams.HoldId
-  @ApiResponse(responseCode = "200", description = "The hold was renewed.")
+  @ApiResult("The hold was renewed.")
   @PutMapping(
       path = PATH + "/{id}",
       consumes = MediaType.APPLICATION_JSON_VALUE,
@@ -111,7 +104,7 @@ final class HoldsController {
       summary = "Release a hold",
       description = "The next prune may remove the versions that were retained for the hold.")
   @ApiParams.HoldId
-  @ApiResponse(responseCode = "204", description = "The hold was released.")
+  @ApiResult("The hold was released.")
   @DeleteMapping(path = PATH + "/{id}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void releaseHold(@PathVariable String id) {
@@ -127,25 +120,20 @@ final class HoldsController {
 
   @Schema(name = "Hold", description = "A hold: it keeps a revision readable for a limited time.")
   record HoldJson(
-      @Schema(
-              description = "The id of the hold.",
-              example = "3f2a9c01d4e5b678",
-              pattern = "^[0-9a-f]{16}$")
+      @Doc("The id of the hold.")
+          @Doc.Example("3f2a9c01d4e5b678")
+          @Schema(pattern = "^[0-9a-f]{16}$")
           String id,
-      @Schema(description = "The revision that the hold keeps readable.", example = "913")
-          long revision,
-      @Schema(
-              description = "The label of the hold; omitted if it has none.",
-              example = "nightly export")
+      @Doc("The revision that the hold keeps readable.") long revision,
+      @Doc("The label of the hold; omitted if it has none.") @Doc.Example("nightly export")
           @Nullable String label,
-      @Schema(description = "The time when the hold was created.", example = "2026-11-24T06:00:00Z")
+      @Doc("The time when the hold was created.") @Doc.Example("2026-11-24T06:00:00Z")
           Instant createdAt,
-      @Schema(description = "The time when the hold expires.", example = "2026-11-24T12:00:00Z")
+      @Doc("The time when the hold expires.") @Doc.Example("2026-11-24T12:00:00Z")
           Instant expiresAt,
-      @Schema(
-              description =
-                  "The ranges that the hold keeps readable. Present only if other keys were"
-                      + " already pruned at the held revision.")
+      @Doc(
+              "The ranges that the hold keeps readable. Present only if other keys were already"
+                  + " pruned at the held revision.")
           @Nullable List<BoundsJson> ranges) {
     static HoldJson of(Hold hold) {
       return new HoldJson(
@@ -160,8 +148,7 @@ final class HoldsController {
     }
 
     @Schema(name = "Holds", description = "The holds in force.")
-    record Listing(
-        @Schema(description = "The holds, in the order of their revisions.") List<HoldJson> holds) {
+    record Listing(@Doc("The holds, in the order of their revisions.") List<HoldJson> holds) {
       static Listing of(List<Hold> holds) {
         return new Listing(holds.stream().map(HoldJson::of).toList());
       }
@@ -170,17 +157,14 @@ final class HoldsController {
 
   @Schema(name = "HoldRequest", description = "The revision to hold, and for how long.")
   record AddRequest(
-      @Schema(description = "The revision to hold. The default is the newest.", example = "913")
-          @Nullable Long revision,
-      @Schema(
-              description = "The duration of the hold, in ISO 8601. A renewal extends it.",
-              example = "PT6H",
-              requiredMode = REQUIRED)
+      @Doc("The revision to hold. The default is the newest.") @Nullable Long revision,
+      @Doc("The duration of the hold, in ISO 8601. A renewal extends it.")
+          @Doc.Example("PT6H")
+          @Doc.Required
           @Nullable String ttl,
-      @Schema(
-              description = "A label for the hold.",
-              example = "nightly export",
-              maxLength = FieldValidation.MAX_LABEL_LENGTH)
+      @Doc("A label for the hold.")
+          @Doc.Example("nightly export")
+          @Schema(maxLength = FieldValidation.MAX_LABEL_LENGTH)
           @Nullable String label) {
     @Nullable Revision revisionOrNull() {
       return revision == null ? null : FieldValidation.revision("revision", revision);
@@ -189,9 +173,6 @@ final class HoldsController {
 
   @Schema(name = "HoldRenewal", description = "The new duration of a hold.")
   record RenewRequest(
-      @Schema(
-              description = "The duration of the hold from now on, in ISO 8601.",
-              example = "PT6H",
-              requiredMode = REQUIRED)
+      @Doc("The duration of the hold from now on, in ISO 8601.") @Doc.Example("PT6H") @Doc.Required
           @Nullable String ttl) {}
 }

@@ -2,18 +2,18 @@ package io.varve.web.admin;
 
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.store.StoreManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.write.StoredResponse;
 import io.varve.web.http.FieldValidation;
+import io.varve.web.http.PostJson;
 import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -32,18 +32,15 @@ final class IdempotencyKeysController {
 
   @Schema(description = "Which idempotency keys the server forgets.")
   record DropRequest(
-      @Schema(
-              description = "The age above which a key is dropped, as an ISO 8601 duration.",
-              example = "PT1H",
-              requiredMode = Schema.RequiredMode.REQUIRED)
+      @Doc("The age above which a key is dropped, as an ISO 8601 duration.")
+          @Doc.Example("PT1H")
+          @Doc.Required
           @Nullable String olderThan) {}
 
   @Schema(description = "The result of dropping idempotency keys.")
   record DropResponse(
-      @Schema(description = "The number of records that were dropped.", example = "4200000")
-          long dropped,
-      @Schema(description = "What clients must know.", example = "A retry runs again.")
-          String warning) {}
+      @Doc("The number of records that were dropped.") @Doc.Example("4200000") long dropped,
+      @Doc("What clients must know.") @Doc.Example("A retry runs again.") String warning) {}
 
   @Operation(
       summary = "Drop old idempotency keys",
@@ -52,11 +49,8 @@ final class IdempotencyKeysController {
               + " `olderThan`. A later retry of such a request runs again. The records of call ids"
               + " and the outcomes of transactions stay. In a cluster, each other node follows"
               + " after its next flush.")
-  @ApiResponse(responseCode = "200", description = "The records are dropped.")
-  @PostMapping(
-      path = "/v1/admin/idempotency-keys/drop",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult("The records are dropped.")
+  @PostJson("/v1/admin/idempotency-keys/drop")
   DropResponse dropIdempotencyKeys(@RequestBody DropRequest body) {
     Duration age =
         FieldValidation.duration(

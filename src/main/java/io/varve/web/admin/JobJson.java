@@ -6,6 +6,7 @@ import io.varve.jobs.CheckpointStats;
 import io.varve.jobs.JobTotals;
 import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.gc.PruneResult;
+import io.varve.web.openapi.Doc;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON responses with the results and totals of maintenance jobs. */
@@ -13,7 +14,7 @@ final class JobJson {
   private JobJson() {}
 
   @Schema(name = "StartedJob", description = "A job that continues after the response.")
-  record Started(@Schema(description = "The state of the job.", example = "RUNNING") String state) {
+  record Started(@Doc("The state of the job.") @Doc.Example("RUNNING") String state) {
     static final Started RUNNING = new Started("RUNNING");
   }
 
@@ -21,31 +22,20 @@ final class JobJson {
       name = "FlushStats",
       description = "The result of one flush, or the totals since the start.")
   record Flush(
-      @Schema(description = "The number of successful flushes.", example = "12") long runs,
-      @Schema(description = "The number of failed flushes.", example = "0") long failures,
-      @Schema(description = "The number of commits written.", example = "5000") long commits,
-      @Schema(
-              description = "The number of keys written, summed over all flushes.",
-              example = "4200")
-          long keys,
-      @Schema(description = "The number of versions written.", example = "4800") long versions,
-      @Schema(
-              description =
-                  "The number of versions that were not written because they were already"
-                      + " obsolete.",
-              example = "200")
+      @Doc("The number of successful flushes.") @Doc.Example("12") long runs,
+      @Doc("The number of failed flushes.") @Doc.Example("0") long failures,
+      @Doc("The number of commits written.") @Doc.Example("5000") long commits,
+      @Doc("The number of keys written, summed over all flushes.") @Doc.Example("4200") long keys,
+      @Doc("The number of versions written.") @Doc.Example("4800") long versions,
+      @Doc("The number of versions that were not written because they were already obsolete.")
+          @Doc.Example("200")
           long collapsedVersions,
-      @Schema(
-              description = "The size of the keys and values written, in bytes.",
-              example = "1048576")
-          long bytes,
-      @Schema(description = "The newest revision in the SST files.", example = "913")
-          long lastRevision,
-      @Schema(description = "The duration of the last flush, in milliseconds.", example = "38")
+      @Doc("The size of the keys and values written, in bytes.") @Doc.Example("1048576") long bytes,
+      @Doc("The newest revision in the SST files.") long lastRevision,
+      @Doc("The duration of the last flush, in milliseconds.") @Doc.Example("38")
           long lastDurationMs,
-      @Schema(
-              description = "Why the last flush failed; omitted if it succeeded.",
-              example = "The store failed to flush: no space")
+      @Doc("Why the last flush failed; omitted if it succeeded.")
+          @Doc.Example("The store failed to flush: no space")
           @Nullable String lastError) {
     static Flush of(JobTotals<FlushResult> stats) {
       FlushResult work = stats.work();
@@ -67,31 +57,24 @@ final class JobJson {
       name = "PruneStats",
       description = "The result of one prune, or the totals since the start.")
   record Prune(
-      @Schema(
-              description = "Whether the versions were only counted, not removed.",
-              example = "false")
+      @Doc("Whether the versions were only counted, not removed.") @Doc.Example("false")
           boolean dryRun,
-      @Schema(description = "The number of successful prunes.", example = "3") long runs,
-      @Schema(description = "The number of failed prunes.", example = "0") long failures,
-      @Schema(description = "The number of keys examined.", example = "4200") long keys,
-      @Schema(description = "The number of versions removed.", example = "900") long versions,
-      @Schema(description = "The size of the removed keys and values, in bytes.", example = "65536")
-          long bytes,
-      @Schema(description = "The oldest revision at which every read is exact.", example = "400")
+      @Doc("The number of successful prunes.") @Doc.Example("3") long runs,
+      @Doc("The number of failed prunes.") @Doc.Example("0") long failures,
+      @Doc("The number of keys examined.") @Doc.Example("4200") long keys,
+      @Doc("The number of versions removed.") @Doc.Example("900") long versions,
+      @Doc("The size of the removed keys and values, in bytes.") @Doc.Example("65536") long bytes,
+      @Doc("The oldest revision at which every read is exact.") @Doc.Example("400")
           long prunedToRevision,
-      @Schema(description = "The newest revision that prune has processed.", example = "913")
-          long lastRevision,
-      @Schema(
-              description =
-                  "The log contains no records below this revision; 0 if it was never trimmed.",
-              example = "300")
+      @Doc("The newest revision that prune has processed.") long lastRevision,
+      @Doc("The log contains no records below this revision; 0 if it was never trimmed.")
+          @Doc.Example("300")
           long logTrimmedToRevision,
-      @Schema(description = "Whether prune has no work left.", example = "true") boolean complete,
-      @Schema(description = "The duration of the last prune, in milliseconds.", example = "120")
+      @Doc("Whether prune has no work left.") boolean complete,
+      @Doc("The duration of the last prune, in milliseconds.") @Doc.Example("120")
           long lastDurationMs,
-      @Schema(
-              description = "Why the last prune failed; omitted if it succeeded.",
-              example = "The store failed to write: no space")
+      @Doc("Why the last prune failed; omitted if it succeeded.")
+          @Doc.Example("The store failed to write: no space")
           @Nullable String lastError) {
     static Prune of(JobTotals<PruneResult> stats) {
       PruneResult work = stats.work();
@@ -113,23 +96,18 @@ final class JobJson {
 
   @Schema(name = "CheckpointStats", description = "The totals of checkpoints since the start.")
   record Checkpoints(
-      @Schema(description = "The number of checkpoints created.", example = "4") long runs,
-      @Schema(description = "The number of failed attempts.", example = "0") long failures,
-      @Schema(
-              description = "The id of the last checkpoint; omitted if there is none.",
-              example = "20261124T120000Z-r913")
+      @Doc("The number of checkpoints created.") @Doc.Example("4") long runs,
+      @Doc("The number of failed attempts.") @Doc.Example("0") long failures,
+      @Doc("The id of the last checkpoint; omitted if there is none.")
+          @Doc.Example("20261124T120000Z-r913")
           @Nullable String lastId,
-      @Schema(description = "The revision of the last checkpoint.", example = "913")
-          long lastRevision,
-      @Schema(
-              description = "The size of the last checkpoint's database files, in bytes.",
-              example = "1048576")
+      @Doc("The revision of the last checkpoint.") long lastRevision,
+      @Doc("The size of the last checkpoint's database files, in bytes.") @Doc.Example("1048576")
           long lastBytes,
-      @Schema(description = "The duration of the last attempt, in milliseconds.", example = "240")
+      @Doc("The duration of the last attempt, in milliseconds.") @Doc.Example("240")
           long lastDurationMs,
-      @Schema(
-              description = "Why the last attempt failed; omitted if it succeeded.",
-              example = "Checkpoint is damaged")
+      @Doc("Why the last attempt failed; omitted if it succeeded.")
+          @Doc.Example("Checkpoint is damaged")
           @Nullable String lastError) {
     static Checkpoints of(CheckpointStats stats) {
       CheckpointManifest last = stats.last();

@@ -12,6 +12,7 @@ import io.varve.web.limits.CallerRateLimits;
 import io.varve.web.limits.ConcurrencySettings;
 import io.varve.web.limits.PoolSettings;
 import io.varve.web.limits.WebLimits;
+import io.varve.web.openapi.Doc;
 import io.varve.web.watch.WatchSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -20,122 +21,85 @@ import org.jspecify.annotations.Nullable;
 
 @Schema(name = "Limits", description = "All limits that apply to requests.")
 record LimitsJson(
-    @Schema(description = "The maximum size of a key, in bytes.", example = "4096") int keyBytes,
-    @Schema(description = "The maximum size of a value, in bytes.", example = "8388608")
-        int valueBytes,
-    @Schema(
-            description =
-                "The maximum size of a JSON body, and of a line of a bulk load, in bytes.",
-            example = "25165824")
+    @Doc("The maximum size of a key, in bytes.") @Doc.Example("4096") int keyBytes,
+    @Doc("The maximum size of a value, in bytes.") @Doc.Example("8388608") int valueBytes,
+    @Doc("The maximum size of a JSON body, and of a line of a bulk load, in bytes.")
+        @Doc.Example("25165824")
         long requestBytes,
-    @Schema(
-            description =
-                "The maximum size of the keys and values in the response to one"
-                    + " transaction or one history request, in bytes.",
-            example = "16777216")
+    @Doc(
+            "The maximum size of the keys and values in the response to one transaction or one"
+                + " history request, in bytes.")
+        @Doc.Example("16777216")
         long resultBytes,
-    @Schema(description = "The maximum number of entries on a page.", example = "10000")
-        int pageEntries,
-    @Schema(description = "The default number of entries on a page.", example = "1000")
-        int pageEntriesDefault,
-    @Schema(
-            description = "The size of keys and values at which a page ends, in bytes.",
-            example = "4194304")
+    @Doc("The maximum number of entries on a page.") @Doc.Example("10000") int pageEntries,
+    @Doc("The default number of entries on a page.") @Doc.Example("1000") int pageEntriesDefault,
+    @Doc("The size of keys and values at which a page ends, in bytes.") @Doc.Example("4194304")
         long pageBytes,
-    @Schema(
-            description = "How long the revision of a page stays readable for the next page.",
-            example = "PT1M")
+    @Doc("How long the revision of a page stays readable for the next page.") @Doc.Example("PT1M")
         Duration pageLease,
-    @Schema(
-            description = "The maximum number of reads and writes in a transaction.",
-            example = "10000")
+    @Doc("The maximum number of reads and writes in a transaction.") @Doc.Example("10000")
         int transactionOperations,
-    @Schema(
-            description =
-                "The maximum size of the keys and values that a transaction writes, in bytes.",
-            example = "16777216")
+    @Doc("The maximum size of the keys and values that a transaction writes, in bytes.")
+        @Doc.Example("16777216")
         long transactionBytes,
-    @Schema(description = "How long a transaction may stay open by default.", example = "PT10S")
+    @Doc("How long a transaction may stay open by default.") @Doc.Example("PT10S")
         Duration transactionTimeout,
-    @Schema(
-            description = "How many times the server tries a request that conflicts.",
-            example = "16")
+    @Doc("How many times the server tries a request that conflicts.") @Doc.Example("16")
         int transactionAttempts,
-    @Schema(description = "The maximum number of open transactions.", example = "10000")
-        int activeTransactions,
-    @Schema(description = "The longest timeout that a transaction may request.", example = "PT5M")
+    @Doc("The maximum number of open transactions.") @Doc.Example("10000") int activeTransactions,
+    @Doc("The longest timeout that a transaction may request.") @Doc.Example("PT5M")
         Duration transactionMaxTimeout,
-    @Schema(
-            description = "The maximum heap usage of all open transactions together, in bytes.",
-            example = "134217728")
+    @Doc("The maximum heap usage of all open transactions together, in bytes.")
+        @Doc.Example("134217728")
         long openTransactionBytes,
-    @Schema(
-            description = "The maximum length of an idempotency key, in characters.",
-            example = "128")
+    @Doc("The maximum length of an idempotency key, in characters.") @Doc.Example("128")
         int idempotencyKeyLength,
-    @Schema(
-            description = "How long the response to a request with an idempotency key is stored.",
-            example = "PT24H")
+    @Doc("How long the response to a request with an idempotency key is stored.")
+        @Doc.Example("PT24H")
         Duration idempotencyKeep,
-    @Schema(
-            description =
-                "The size in bytes above which the response to a request with an"
-                    + " idempotency key is stored for only ten minutes.",
-            example = "65536")
+    @Doc(
+            "The size in bytes above which the response to a request with an idempotency key is"
+                + " stored for only ten minutes.")
+        @Doc.Example("65536")
         int idempotencyResponseBytes,
-    @Schema(description = "The maximum length of a label, in characters.", example = "128")
-        int labelLength,
-    @Schema(
-            description =
-                "The maximum size of the bodies and responses of all running requests together, in"
-                    + " bytes.",
-            example = "268435456")
+    @Doc("The maximum length of a label, in characters.") @Doc.Example("128") int labelLength,
+    @Doc("The maximum size of the bodies and responses of all running requests together, in bytes.")
+        @Doc.Example("268435456")
         long bytesInFlight,
-    @Schema(description = "The maximum number of holds.", example = "100") int holds,
-    @Schema(description = "The longest duration of a hold between renewals.", example = "PT168H")
+    @Doc("The maximum number of holds.") @Doc.Example("100") int holds,
+    @Doc("The longest duration of a hold between renewals.") @Doc.Example("PT168H")
         Duration holdMaxTtl,
-    @Schema(description = "The maximum number of open watches.", example = "4096") int watchers,
-    @Schema(description = "The maximum number of open watches per caller.", example = "4096")
+    @Doc("The maximum number of open watches.") @Doc.Example("4096") int watchers,
+    @Doc("The maximum number of open watches per caller.") @Doc.Example("4096")
         int watchersPerCaller,
-    @Schema(
-            description =
-                "The maximum number of open transactions per caller; omitted if there is none.",
-            example = "100")
+    @Doc("The maximum number of open transactions per caller; omitted if there is none.")
+        @Doc.Example("100")
         @Nullable Integer transactionsPerCaller,
-    @Schema(
-            description =
-                "The maximum number of requests per second for each caller; omitted if"
-                    + " there is no limit.",
-            example = "1000")
+    @Doc("The maximum number of requests per second for each caller; omitted if there is no limit.")
+        @Doc.Example("1000")
         @Nullable Long requestRatePerCaller,
-    @Schema(
-            description =
-                "The maximum number of bytes per second for each caller; omitted if there"
-                    + " is no limit.",
-            example = "10485760")
+    @Doc("The maximum number of bytes per second for each caller; omitted if there is no limit.")
+        @Doc.Example("10485760")
         @Nullable Long byteRatePerCaller,
-    @Schema(
-            description =
-                "The prefix of the keys that only the etcd API and reverts may write;"
-                    + " omitted if the etcd API is off.",
-            example = "etcd/")
+    @Doc(
+            "The prefix of the keys that only the etcd API and reverts may write; omitted if the"
+                + " etcd API is off.")
+        @Doc.Example("etcd/")
         @Nullable String etcdPrefix,
-    @Schema(description = "The limits on concurrent calls.") ConcurrencyJson concurrency,
-    @Schema(description = "The sizes of the thread pools for long-running work.")
-        PoolSettings threads) {
+    @Doc("The limits on concurrent calls.") ConcurrencyJson concurrency,
+    @Doc("The sizes of the thread pools for long-running work.") PoolSettings threads) {
   /** A copy of the settings, so that their validation does not appear in the OpenAPI document. */
   @Schema(
       name = "Concurrency",
       description = "The maximum number of concurrent calls of each kind.")
   record ConcurrencyJson(
-      @Schema(description = "Reads of a few keys.", example = "256") int reads,
-      @Schema(description = "Writes that commit.", example = "1024") int writes,
-      @Schema(description = "Scans that return a page.", example = "16") int scans,
-      @Schema(description = "Scans that return a stream.", example = "64") int streams,
-      @Schema(description = "Bulk loads.", example = "4") int bulkLoads,
-      @Schema(description = "The number of calls of each kind that may wait.", example = "1024")
-          int waiting,
-      @Schema(description = "How long a call may wait.", example = "PT1S") Duration maxWait) {
+      @Doc("Reads of a few keys.") @Doc.Example("256") int reads,
+      @Doc("Writes that commit.") @Doc.Example("1024") int writes,
+      @Doc("Scans that return a page.") @Doc.Example("16") int scans,
+      @Doc("Scans that return a stream.") @Doc.Example("64") int streams,
+      @Doc("Bulk loads.") @Doc.Example("4") int bulkLoads,
+      @Doc("The number of calls of each kind that may wait.") @Doc.Example("1024") int waiting,
+      @Doc("How long a call may wait.") @Doc.Example("PT1S") Duration maxWait) {
     static ConcurrencyJson of(ConcurrencySettings settings) {
       return new ConcurrencyJson(
           settings.reads(),

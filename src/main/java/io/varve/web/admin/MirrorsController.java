@@ -4,7 +4,6 @@ import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.mirror.MirrorRegistry;
 import io.varve.mirror.MirrorState;
@@ -12,14 +11,15 @@ import io.varve.mirror.MirrorStatus;
 import io.varve.model.MirrorPosition;
 import io.varve.model.api.ErrorCode;
 import io.varve.web.auth.Requires;
+import io.varve.web.http.GetJson;
 import io.varve.web.json.Bytes;
 import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
@@ -39,13 +39,11 @@ final class MirrorsController {
   }
 
   @Operation(summary = "List the mirrors")
-  @ApiResponse(
-      responseCode = "200",
-      description =
-          "Lists the running mirrors first, followed by the mirrors that still own"
-              + " a range but are no longer in the settings.")
+  @ApiResult(
+      "Lists the running mirrors first, followed by the mirrors that still own a range but are no"
+          + " longer in the settings.")
   @Requires(Requires.Permission.OPERATE)
-  @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  @GetJson(PATH)
   AllMirrors listMirrors() {
     return new AllMirrors(mirrors.status().stream().map(MirrorJson::of).toList());
   }
@@ -102,9 +100,7 @@ final class MirrorsController {
   }
 
   @Schema(name = "Mirrors", description = "The mirrors of this store.")
-  record AllMirrors(
-      @Schema(description = "The mirrors, in the order of their names.")
-          List<MirrorJson> mirrors) {}
+  record AllMirrors(@Doc("The mirrors, in the order of their names.") List<MirrorJson> mirrors) {}
 
   @Schema(
       name = "Mirror",
@@ -112,47 +108,29 @@ final class MirrorsController {
           "A mirror: it keeps a range of this store equal to a range of another store, its"
               + " source.")
   record MirrorJson(
-      @Schema(description = "The name of the mirror, as in the settings.", example = "settings")
-          String name,
-      @Schema(
-              description = "The address of the source; omitted if the settings do not contain it.",
-              example = "https://varve-a:8080")
+      @Doc("The name of the mirror, as in the settings.") @Doc.Example("settings") String name,
+      @Doc("The address of the source; omitted if the settings do not contain it.")
+          @Doc.Example("https://varve-a:8080")
           @Nullable String url,
-      @Schema(description = "The prefix of the keys in the source.", example = "settings/")
-          Bytes prefix,
-      @Schema(description = "The prefix of the keys in this store.", example = "settings/")
-          Bytes into,
-      @Schema(description = "The state of the mirror.", example = "FOLLOWING") MirrorState state,
-      @Schema(
-              description =
-                  "The reason why the mirror is not following its source; omitted while the"
-                      + " mirror is following.",
-              example = "The mirror was paused by an operator.")
+      @Doc("The prefix of the keys in the source.") @Doc.Example("settings/") Bytes prefix,
+      @Doc("The prefix of the keys in this store.") @Doc.Example("settings/") Bytes into,
+      @Doc("The state of the mirror.") @Doc.Example("FOLLOWING") MirrorState state,
+      @Doc(
+              "The reason why the mirror is not following its source; omitted while the mirror is"
+                  + " following.")
+          @Doc.Example("The mirror was paused by an operator.")
           @Nullable String reason,
-      @Schema(
-              description = "The id of the source's store; omitted before the first copy.",
-              example = "3f2a9c01d4e5b678")
-          @Nullable String storeId,
-      @Schema(
-              description = "The newest revision of the source that is applied here.",
-              example = "913")
-          @Nullable Long revision,
-      @Schema(
-              description =
-                  "How long the newest commit took to arrive from the source. If the range"
-                      + " is not up to date, the time since it was last up to date. Omitted for a"
-                      + " disabled mirror.",
-              example = "PT0.012S")
+      @Doc("The id of the source's store; omitted before the first copy.") @Nullable String storeId,
+      @Doc("The newest revision of the source that is applied here.") @Nullable Long revision,
+      @Doc(
+              "How long the newest commit took to arrive from the source. If the range is not up to"
+                  + " date, the time since it was last up to date. Omitted for a disabled mirror.")
+          @Doc.Example("PT0.012S")
           @Nullable Duration lag,
-      @Schema(description = "The number of commits applied since the start.", example = "1024")
-          long commits,
-      @Schema(description = "The number of keys that these commits changed.", example = "1600")
-          long changes,
-      @Schema(
-              description =
-                  "How many times the range was compared with the source since the server"
-                      + " started.",
-              example = "1")
+      @Doc("The number of commits applied since the start.") @Doc.Example("1024") long commits,
+      @Doc("The number of keys that these commits changed.") @Doc.Example("1600") long changes,
+      @Doc("How many times the range was compared with the source since the server started.")
+          @Doc.Example("1")
           long copies) {
     static MirrorJson of(MirrorStatus status) {
       MirrorPosition position = status.position();
@@ -176,10 +154,9 @@ final class MirrorsController {
   @Parameter(
       name = "name",
       in = ParameterIn.PATH,
-      required = true,
       description = "The name of the mirror.",
       example = "settings")
-  @ApiResponse(responseCode = "204", description = "The call took effect.")
+  @ApiResult("The call took effect.")
   @ApiErrors(ErrorCode.NOT_FOUND)
   @java.lang.annotation.Target(java.lang.annotation.ElementType.METHOD)
   @java.lang.annotation.Retention(java.lang.annotation.RetentionPolicy.RUNTIME)

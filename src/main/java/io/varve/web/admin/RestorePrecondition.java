@@ -4,6 +4,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
 import io.varve.web.http.EntityTags;
+import io.varve.web.openapi.Doc;
 import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +48,6 @@ record RestorePrecondition(@Nullable EntityTags ifMatch, @Nullable StoreId store
 
   @Schema(name = "RestoreRequest", description = "The store that is replaced.")
   record Body(
-      @Schema(
-              description = "The id of the open store. Required unless `If-Match` contains it.",
-              example = "3f2a9c01d4e5b678")
+      @Doc("The id of the open store. Required unless `If-Match` contains it.")
           @Nullable String storeId) {}
 }

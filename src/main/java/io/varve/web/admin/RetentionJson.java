@@ -11,6 +11,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.RetentionStatus;
 import io.varve.web.json.Bytes;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.Caller;
 import java.time.Instant;
 import java.util.Collections;
@@ -20,28 +21,20 @@ import org.jspecify.annotations.Nullable;
 
 @Schema(name = "Retention", description = "The retention in force, and how far history reaches.")
 record RetentionJson(
-    @Schema(
-            description =
-                "The estimated size of the flushed superseded versions before compression, in"
-                    + " bytes.",
-            example = "1048576")
+    @Doc("The estimated size of the flushed superseded versions before compression, in bytes.")
+        @Doc.Example("1048576")
         long historyBytes,
-    @Schema(
-            description =
-                "The maximum size of history, in bytes. If"
-                    + " `varve.prune.max-history-bytes` was never set, this limit applies only"
-                    + " to keys whose `keepAge` was never set either.",
-            example = "10737418240")
+    @Doc(
+            "The maximum size of history, in bytes. If `varve.prune.max-history-bytes` was never"
+                + " set, this limit applies only to keys whose `keepAge` was never set either.")
+        @Doc.Example("10737418240")
         long maxHistoryBytes,
-    @Schema(
-            description = "Whether any history is shorter than its `keepAge` for lack of space.",
-            example = "false")
+    @Doc("Whether any history is shorter than its `keepAge` for lack of space.")
+        @Doc.Example("false")
         boolean shortened,
-    @Schema(
-            description =
-                "The default rule, followed by the rules for prefixes. A rule for a"
-                    + " prefix is shown only to operators and to callers that may read keys"
-                    + " with that prefix.")
+    @Doc(
+            "The default rule, followed by the rules for prefixes. A rule for a prefix is shown"
+                + " only to operators and to callers that may read keys with that prefix.")
         List<Rule> rules) {
   static RetentionJson of(RetentionStatus status, Caller caller) {
     List<Rule> rules =
@@ -70,39 +63,28 @@ record RetentionJson(
       name = "RetentionRule",
       description = "A retention rule, and the history of the keys that follow this rule.")
   record Rule(
-      @Schema(description = "The prefix; omitted for the default rule.", example = "config/")
-          @Nullable Bytes prefix,
-      @Schema(
-              description =
-                  "How long a version is retained after it was superseded, as an ISO 8601"
-                      + " duration.",
-              example = "PT168H")
+      @Doc("The prefix; omitted for the default rule.") @Nullable Bytes prefix,
+      @Doc("How long a version is retained after it was superseded, as an ISO 8601 duration.")
+          @Doc.Example("PT168H")
           String keepAge,
-      @Schema(
-              description =
-                  "The number of newest versions of each key that are retained at any age.",
-              example = "10")
+      @Doc("The number of newest versions of each key that are retained at any age.")
+          @Doc.Example("10")
           int keepVersions,
-      @Schema(
-              description =
-                  "The oldest revision at which all keys under this rule can be read; 0 if"
-                      + " they can be read at every revision.",
-              example = "400")
+      @Doc(
+              "The oldest revision at which all keys under this rule can be read; 0 if they can be"
+                  + " read at every revision.")
+          @Doc.Example("400")
           long oldestRevision,
-      @Schema(
-              description = "The time of `oldestRevision`; omitted for revision 0.",
-              example = "2026-11-24T06:00:00Z")
+      @Doc("The time of `oldestRevision`; omitted for revision 0.")
+          @Doc.Example("2026-11-24T06:00:00Z")
           @Nullable Instant oldestTime,
-      @Schema(
-              description =
-                  "The estimated size of the history of the keys under this rule, in bytes.",
-              example = "65536")
+      @Doc("The estimated size of the history of the keys under this rule, in bytes.")
+          @Doc.Example("65536")
           long historyBytes,
-      @Schema(
-              description =
-                  "Whether the history of the keys under this rule is shorter than"
-                      + " `keepAge` for lack of space.",
-              example = "false")
+      @Doc(
+              "Whether the history of the keys under this rule is shorter than `keepAge` for lack"
+                  + " of space.")
+          @Doc.Example("false")
           boolean shortened) {
     static Rule of(RetentionPolicy.Applied rule, List<RetentionStatus.Range> ranges) {
       Key prefix = rule.prefix();

@@ -5,12 +5,11 @@ import io.varve.cluster.ClusterNode;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.ClusterStatus.MemberStatus;
 import io.varve.web.auth.Requires;
+import io.varve.web.http.GetJson;
 import io.varve.web.limits.Upkeep;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
@@ -39,7 +38,7 @@ final class SilentMembersController {
   /** The leader, which is omitted for a standalone store, and the members that it does not hear. */
   record SilentMembers(@Nullable String leader, List<SilentMember> members) {}
 
-  @GetMapping(path = Upkeep.CLIENT_PROBE, produces = MediaType.APPLICATION_JSON_VALUE)
+  @GetJson(Upkeep.CLIENT_PROBE)
   SilentMembers getSilentMembers() {
     if (node == null) {
       return new SilentMembers(null, List.of());

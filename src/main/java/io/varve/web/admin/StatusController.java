@@ -2,7 +2,6 @@ package io.varve.web.admin;
 
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.health.NodeHealth;
 import io.varve.jobs.CheckpointJob;
@@ -24,8 +23,11 @@ import io.varve.txn.event.TransactionRates;
 import io.varve.txn.interactive.RegistrySettings;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
+import io.varve.web.http.GetJson;
 import io.varve.web.limits.CallerRateLimits;
 import io.varve.web.limits.WebLimits;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
 import io.varve.web.watch.WatchSettings;
@@ -37,8 +39,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.info.BuildProperties;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Reports the status of the service and its limits. */
@@ -105,16 +105,16 @@ final class StatusController {
   }
 
   @Operation(summary = "Read the limits in force")
-  @ApiResponse(responseCode = "200", description = "The limits.")
+  @ApiResult("The limits.")
   @Requires(Requires.Permission.AUTHENTICATED)
-  @GetMapping(path = "/v1/limits", produces = MediaType.APPLICATION_JSON_VALUE)
+  @GetJson("/v1/limits")
   LimitsJson getLimits() {
     return limits;
   }
 
   @Operation(summary = "Read the statistics of the service")
-  @ApiResponse(responseCode = "200", description = "The current statistics.")
-  @GetMapping(path = "/v1/status", produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult("The current statistics.")
+  @GetJson("/v1/status")
   StatusResponse getStatus(ApiRequest request) {
     StoreSession session = stores.current();
     StoreStatus store = session.store().status(storage.stats());
@@ -165,13 +165,11 @@ final class StatusController {
 
   @Schema(name = "NodeHealth", description = "The health of a node.")
   record HealthJson(
-      @Schema(
-              description = "`DEGRADED` if the node serves reads, but something needs attention.",
-              example = "DEGRADED")
+      @Doc("`DEGRADED` if the node serves reads, but something needs attention.")
+          @Doc.Example("DEGRADED")
           NodeHealth.State state,
-      @Schema(
-              description = "A sentence for each problem, the worst first.",
-              example = "[\"The backup fails. Run varve backup list to see why.\"]")
+      @Doc("A sentence for each problem, the worst first.")
+          @Doc.Example("[\"The backup fails. Run varve backup list to see why.\"]")
           List<String> problems) {
     static HealthJson of(NodeHealth.Verdict verdict) {
       return new HealthJson(verdict.state(), verdict.problems());
@@ -183,21 +181,18 @@ final class StatusController {
           "The data that has not been flushed to SST files. If the commit log is"
               + " off, a crash loses this data.")
   record Lag(
-      @Schema(description = "The number of revisions that are not flushed.", example = "13")
-          long revisions,
-      @Schema(
-              description = "The estimated heap usage of these revisions, in bytes.",
-              example = "52000")
+      @Doc("The number of revisions that are not flushed.") @Doc.Example("13") long revisions,
+      @Doc("The estimated heap usage of these revisions, in bytes.") @Doc.Example("52000")
           long bytes,
-      @Schema(description = "The age of the oldest of these revisions, in seconds.", example = "4")
+      @Doc("The age of the oldest of these revisions, in seconds.") @Doc.Example("4")
           long seconds) {}
 
   @Schema(
       name = "LostRange",
       description = "A range of revisions that were lost in a crash or undone by a restore.")
   record LostRangeJson(
-      @Schema(description = "The last revision before the range.", example = "700") long above,
-      @Schema(description = "The last revision of the range.", example = "710") long upTo) {
+      @Doc("The last revision before the range.") @Doc.Example("700") long above,
+      @Doc("The last revision of the range.") @Doc.Example("710") long upTo) {
     static LostRangeJson of(LostRevisions range) {
       return new LostRangeJson(range.above().value(), range.upTo().value());
     }
@@ -209,15 +204,13 @@ final class StatusController {
           "The usage of a table in which the server keeps state for its callers,"
               + " such as open transactions.")
   record TableJson(
-      @Schema(description = "The name of the table.", example = "idempotency_records") String name,
-      @Schema(
-              description =
-                  "The number of entries in the table, or the number of bytes if the name"
-                      + " ends with `_bytes`.",
-              example = "1200")
+      @Doc("The name of the table.") @Doc.Example("idempotency_records") String name,
+      @Doc(
+              "The number of entries in the table, or the number of bytes if the name ends with"
+                  + " `_bytes`.")
+          @Doc.Example("1200")
           long used,
-      @Schema(description = "The value of `used` at which the table is full.", example = "5000000")
-          long limit) {
+      @Doc("The value of `used` at which the table is full.") @Doc.Example("5000000") long limit) {
     static TableJson of(TableUsage usage) {
       return new TableJson(usage.table(), usage.used(), usage.limit());
     }
@@ -225,100 +218,65 @@ final class StatusController {
 
   @Schema(description = "The current statistics of the service.")
   record StatusResponse(
-      @Schema(description = "The health of this node.") HealthJson health,
-      @Schema(description = "The version of Varve.", example = "0.1.0") String version,
-      @Schema(description = "The id of the store.", example = "3f2a9c01d4e5b678") String storeId,
-      @Schema(description = "The state of the store.", example = "OPEN") StoreState state,
-      @Schema(
-              description = "The reason why the store is not open; omitted if the store is open.",
-              example = "A sync failed.")
+      @Doc("The health of this node.") HealthJson health,
+      @Doc("The version of Varve.") @Doc.Example("0.1.0") String version,
+      String storeId,
+      @Doc("The state of the store.") @Doc.Example("OPEN") StoreState state,
+      @Doc("The reason why the store is not open; omitted if the store is open.")
+          @Doc.Example("A sync failed.")
           @Nullable String stateReason,
-      @Schema(
-              description =
-                  "When a commit survives a power failure: before it is acknowledged"
-                      + " (`SYNC_ON_COMMIT`), after the next sync (`SYNC_ON_INTERVAL`), or after"
-                      + " the next flush (`FLUSH_ONLY`).",
-              example = "SYNC_ON_COMMIT",
-              allowableValues = {"SYNC_ON_COMMIT", "SYNC_ON_INTERVAL", "FLUSH_ONLY"})
+      @Doc(
+              "When a commit survives a power failure: before it is acknowledged"
+                  + " (`SYNC_ON_COMMIT`), after the next sync (`SYNC_ON_INTERVAL`), or after the"
+                  + " next flush (`FLUSH_ONLY`).")
+          @Doc.Example("SYNC_ON_COMMIT")
+          @Schema(allowableValues = {"SYNC_ON_COMMIT", "SYNC_ON_INTERVAL", "FLUSH_ONLY"})
           String durability,
-      @Schema(description = "The time since the start, in seconds.", example = "86400")
-          long uptimeSeconds,
-      @Schema(description = "The newest revision that can be read.", example = "913") long revision,
-      @Schema(description = "The newest revision that survives a power failure.", example = "913")
-          long durableRevision,
-      @Schema(description = "The newest revision in the SST files.", example = "900")
-          long flushedRevision,
-      @Schema(
-              description =
-                  "The oldest revision at which every key can be read. Some keys may be"
-                      + " readable at older revisions: see `retention`.",
-              example = "400")
+      @Doc("The time since the start, in seconds.") @Doc.Example("86400") long uptimeSeconds,
+      @Doc("The newest revision that can be read.") long revision,
+      long durableRevision,
+      @Doc("The newest revision in the SST files.") @Doc.Example("900") long flushedRevision,
+      @Doc(
+              "The oldest revision at which every key can be read. Some keys may be readable at"
+                  + " older revisions: see `retention`.")
+          @Doc.Example("400")
           long prunedToRevision,
-      @Schema(description = "The retention in force, and how far history reaches.")
-          RetentionJson retention,
-      @Schema(
-              description =
-                  "The ranges of revisions that were lost in crashes or undone by restores.")
+      @Doc("The retention in force, and how far history reaches.") RetentionJson retention,
+      @Doc("The ranges of revisions that were lost in crashes or undone by restores.")
           List<LostRangeJson> lostRanges,
-      @Schema(
-              description =
-                  "The number of keys at `keysRevision`. An expired key counts until it is"
-                      + " deleted.",
-              example = "4200")
+      @Doc("The number of keys at `keysRevision`. An expired key counts until it is deleted.")
+          @Doc.Example("4200")
           long keys,
-      @Schema(
-              description =
-                  "The revision at which `keys` was counted. It is omitted while an older store is"
-                      + " converted; `keys` is then the number converted so far.",
-              example = "913")
+      @Doc(
+              "The revision at which `keys` was counted. It is omitted while an older store is"
+                  + " converted; `keys` is then the number converted so far.")
           @Nullable Long keysRevision,
-      @Schema(
-              description = "The estimated number of stored versions of all keys.",
-              example = "5100")
+      @Doc("The estimated number of stored versions of all keys.") @Doc.Example("5100")
           long versions,
-      @Schema(description = "The data that has not been flushed to SST files.") Lag lag,
-      @Schema(
-              description =
-                  "The estimated heap usage of the memtables, which hold the unflushed data, in"
-                      + " bytes.",
-              example = "52000")
+      @Doc("The data that has not been flushed to SST files.") Lag lag,
+      @Doc("The estimated heap usage of the memtables, which hold the unflushed data, in bytes.")
+          @Doc.Example("52000")
           long memtableBytes,
-      @Schema(description = "The number of versions in the memtables.", example = "40")
-          long memtableVersions,
-      @Schema(description = "The size of the SST files, in bytes.", example = "1048576")
-          long sstBytes,
-      @Schema(description = "The size of the commit log on disk, in bytes.", example = "1310720")
-          long logBytes,
-      @Schema(
-              description = "The free space on the file system of the store, in bytes.",
-              example = "50000000000")
+      @Doc("The number of versions in the memtables.") @Doc.Example("40") long memtableVersions,
+      @Doc("The size of the SST files, in bytes.") @Doc.Example("1048576") long sstBytes,
+      @Doc("The size of the commit log on disk, in bytes.") @Doc.Example("1310720") long logBytes,
+      @Doc("The free space on the file system of the store, in bytes.") @Doc.Example("50000000000")
           long diskFreeBytes,
-      @Schema(description = "The rates of transactions in the last minute.")
-          TransactionRatesJson transactions,
-      @Schema(description = "The number of open transactions.", example = "2")
-          int activeTransactions,
-      @Schema(description = "The number of revisions that readers are using.", example = "1")
-          int openSnapshots,
-      @Schema(
-              description =
-                  "The oldest revision that a reader is using, or the newest revision if"
-                      + " there is no reader.",
-              example = "905")
+      @Doc("The rates of transactions in the last minute.") TransactionRatesJson transactions,
+      @Doc("The number of open transactions.") @Doc.Example("2") int activeTransactions,
+      @Doc("The number of revisions that readers are using.") @Doc.Example("1") int openSnapshots,
+      @Doc(
+              "The oldest revision that a reader is using, or the newest revision if there is no"
+                  + " reader.")
+          @Doc.Example("905")
           long oldestSnapshotRevision,
-      @Schema(
-              description = "The number of held revisions, which also count as in use.",
-              example = "1")
-          int holds,
-      @Schema(
-              description = "How many times the clock was set back by more than a second.",
-              example = "0")
+      @Doc("The number of held revisions, which also count as in use.") @Doc.Example("1") int holds,
+      @Doc("How many times the clock was set back by more than a second.") @Doc.Example("0")
           long clockStepsBack,
-      @Schema(description = "The totals of all flushes.") JobJson.Flush flush,
-      @Schema(description = "The totals of all prunes.") JobJson.Prune prune,
-      @Schema(description = "The totals of all checkpoints.") JobJson.Checkpoints checkpoints,
-      @Schema(
-              description =
-                  "The usage of the tables in which the server keeps state for its callers.")
+      @Doc("The totals of all flushes.") JobJson.Flush flush,
+      @Doc("The totals of all prunes.") JobJson.Prune prune,
+      @Doc("The totals of all checkpoints.") JobJson.Checkpoints checkpoints,
+      @Doc("The usage of the tables in which the server keeps state for its callers.")
           List<TableJson> tables,
-      @Schema(description = "The limits in force.") LimitsJson limits) {}
+      @Doc("The limits in force.") LimitsJson limits) {}
 }

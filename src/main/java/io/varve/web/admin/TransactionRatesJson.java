@@ -2,6 +2,7 @@ package io.varve.web.admin;
 
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.txn.event.TransactionRates;
+import io.varve.web.openapi.Doc;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -10,29 +11,23 @@ import org.jspecify.annotations.Nullable;
     name = "TransactionRates",
     description = "The rates and durations of transactions in the last minute.")
 record TransactionRatesJson(
-    @Schema(
-            description =
-                "The period that the numbers cover, in seconds: a minute, or less after a start.",
-            example = "60.5")
+    @Doc("The period that the numbers cover, in seconds: a minute, or less after a start.")
+        @Doc.Example("60.5")
         double windowSeconds,
-    @Schema(description = "The number of ended transactions per second.", example = "1204.5")
-        double perSecond,
-    @Schema(description = "The number of committed transactions per second.", example = "1180.2")
+    @Doc("The number of ended transactions per second.") @Doc.Example("1204.5") double perSecond,
+    @Doc("The number of committed transactions per second.") @Doc.Example("1180.2")
         double committedPerSecond,
-    @Schema(
-            description =
-                "The share of transactions that were committed, from 0 to 1. Transactions"
-                    + " that their clients rolled back are not counted. The value is 1 if there"
-                    + " were no transactions.",
-            example = "0.997")
+    @Doc(
+            "The share of transactions that were committed, from 0 to 1. Transactions that their"
+                + " clients rolled back are not counted. The value is 1 if there were no"
+                + " transactions.")
+        @Doc.Example("0.997")
         double successRatio,
-    @Schema(
-            description = "The median duration, in milliseconds; omitted if none was measured.",
-            example = "0.4")
+    @Doc("The median duration, in milliseconds; omitted if none was measured.") @Doc.Example("0.4")
         @Nullable Double p50Ms,
-    @Schema(description = "The 90th percentile of the duration, in milliseconds.", example = "1.9")
+    @Doc("The 90th percentile of the duration, in milliseconds.") @Doc.Example("1.9")
         @Nullable Double p90Ms,
-    @Schema(description = "The 99th percentile of the duration, in milliseconds.", example = "8.7")
+    @Doc("The 99th percentile of the duration, in milliseconds.") @Doc.Example("8.7")
         @Nullable Double p99Ms) {
   private static final double MILLION = TimeUnit.MILLISECONDS.toNanos(1);
   private static final double MS_PER_SECOND = 1000;

@@ -16,6 +16,7 @@ import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.tomcat.ClientDisconnectValve;
 import jakarta.servlet.http.HttpServletResponse;
@@ -58,12 +59,10 @@ final class CoordinationCalls implements ApplicationListener<ContextClosedEvent>
   @Parameter(
       name = "name",
       description = "Only this name, in place of a range.",
-      schema = @Schema(type = "string"),
       example = "billing/report")
   @Parameter(
       name = "after",
       description = "Only names after this name. To continue a list, pass its `next`.",
-      schema = @Schema(type = "string"),
       example = "billing/mail")
   @Parameter(
       name = "limit",
@@ -82,15 +81,10 @@ final class CoordinationCalls implements ApplicationListener<ContextClosedEvent>
 
   @Schema(name = "RenewalResponse", description = "The result of a renewal.")
   record Renewed(
-      @Schema(
-              description = "Always true, because a lease that has ended is an error.",
-              example = "true")
-          boolean renewed) {}
+      @Doc("Always true, because a lease that has ended is an error.") boolean renewed) {}
 
   @Schema(name = "ReleaseResponse", description = "The result of a release.")
-  record Released(
-      @Schema(description = "Whether a lock or a job was held.", example = "true")
-          boolean released) {}
+  record Released(@Doc("Whether a lock or a job was held.") boolean released) {}
 
   /** A page of a list; {@code last} is null unless more items follow. */
   record Page<T>(List<T> items, @Nullable T last) {}

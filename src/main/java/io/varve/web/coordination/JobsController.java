@@ -1,9 +1,6 @@
 package io.varve.web.coordination;
 
 import io.swagger.v3.oas.annotations.Operation;
-import io.swagger.v3.oas.annotations.media.Content;
-import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.api.ErrorCode;
 import io.varve.txn.coordination.CoordinationStep;
@@ -11,14 +8,14 @@ import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.StepJson;
 import io.varve.web.data.write.WriteExecutor;
+import io.varve.web.http.PostJson;
 import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiResult;
 import io.varve.web.openapi.Idempotent;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.DataCall;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -42,15 +39,9 @@ final class JobsController {
           "Adds a job to a queue, which need not exist yet. To add jobs together with other writes,"
               + " use `enqueue` in a transaction.")
   @Idempotent
-  @ApiErrors({ErrorCode.VALUE_TOO_LARGE})
-  @ApiResponse(
-      responseCode = "200",
-      description = "The job was added.",
-      content = @Content(schema = @Schema(implementation = StepJson.Enqueued.class)))
-  @PostMapping(
-      path = "/v1/queues/add",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiErrors(ErrorCode.VALUE_TOO_LARGE)
+  @ApiResult(value = "The job was added.", body = StepJson.Enqueued.class)
+  @PostJson("/v1/queues/add")
   @DataCall
   void addJob(ApiRequest request, HttpServletResponse response, @RequestBody StepJson.Enqueue body)
       throws IOException {
@@ -63,15 +54,9 @@ final class JobsController {
           "Removes a job that is done. To commit its results at once, use `acknowledge` in a"
               + " transaction.")
   @Idempotent
-  @ApiErrors({ErrorCode.JOB_LOST})
-  @ApiResponse(
-      responseCode = "200",
-      description = "The job was removed.",
-      content = @Content(schema = @Schema(implementation = StepJson.Done.class)))
-  @PostMapping(
-      path = "/v1/queues/acknowledge",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiErrors(ErrorCode.JOB_LOST)
+  @ApiResult(value = "The job was removed.", body = StepJson.Done.class)
+  @PostJson("/v1/queues/acknowledge")
   @DataCall
   void acknowledgeJob(
       ApiRequest request, HttpServletResponse response, @RequestBody StepJson.Acknowledge body)
@@ -85,14 +70,8 @@ final class JobsController {
           "Removes a job or a dead letter. A worker that has claimed the job can no longer"
               + " acknowledge it.")
   @Idempotent
-  @ApiResponse(
-      responseCode = "200",
-      description = "The job was removed, if it existed.",
-      content = @Content(schema = @Schema(implementation = StepJson.Done.class)))
-  @PostMapping(
-      path = "/v1/queues/cancel",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult(value = "The job was removed, if it existed.", body = StepJson.Done.class)
+  @PostJson("/v1/queues/cancel")
   @DataCall
   void cancelJob(
       ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.JobName body)
@@ -105,14 +84,8 @@ final class JobsController {
       summary = "Requeue a dead letter",
       description = "Makes a dead letter ready, with its id and without its attempts.")
   @Idempotent
-  @ApiResponse(
-      responseCode = "200",
-      description = "The dead letter was requeued, if it existed.",
-      content = @Content(schema = @Schema(implementation = StepJson.Done.class)))
-  @PostMapping(
-      path = "/v1/queues/requeue",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult(value = "The dead letter was requeued, if it existed.", body = StepJson.Done.class)
+  @PostJson("/v1/queues/requeue")
   @DataCall
   void requeueJob(
       ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.JobName body)

@@ -1,9 +1,8 @@
 package io.varve.web.coordination;
 
-import static io.swagger.v3.oas.annotations.media.Schema.RequiredMode.REQUIRED;
-
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.txn.coordination.Locks;
+import io.varve.web.openapi.Doc;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,61 +14,31 @@ final class LockJson {
 
   @Schema(name = "AcquireRequest", description = "A request for a lock.")
   record Acquire(
-      @Schema(
-              description = "The name of the lock.",
-              example = "locks/report",
-              requiredMode = REQUIRED)
-          @Nullable String lock,
-      @Schema(
-              description = "The name that others see. By default, the name of the caller.",
-              example = "host-1",
-              maxLength = 1024)
+      @Doc.Required @Nullable String lock,
+      @Doc("The name that others see. By default, the name of the caller.")
+          @Doc.Example("host-1")
+          @Schema(maxLength = 1024)
           @Nullable String owner,
-      @Schema(
-              description = "How long the lease lasts without a renewal; 1 s to 365 days.",
-              example = "PT30S",
-              defaultValue = "PT15S")
-          @Nullable String lease,
-      @Schema(
-              description = "How long the request may wait; at most 20 s.",
-              example = "PT0S",
-              defaultValue = "PT0S")
-          @Nullable String maxWait,
-      @Schema(
-              description =
-                  "A unique id. A request that repeats the id within 3 s keeps the place among the"
-                      + " waiters, and gets the same token if the lock was acquired.",
-              example = "6f1c2a9e",
-              maxLength = 64)
+      @Schema(defaultValue = "PT15S") @Nullable String lease,
+      @Schema(defaultValue = "PT0S") @Nullable String maxWait,
+      @Doc(
+              "A unique id. A request that repeats the id within 3 s keeps the place among the"
+                  + " waiters, and gets the same token if the lock was acquired.")
+          @Doc.Example("6f1c2a9e")
+          @Schema(maxLength = 64)
           @Nullable String requestId) {}
 
   @Schema(name = "AcquireResponse", description = "The outcome of a request for a lock.")
   record Acquired(
-      @Schema(description = "Whether the caller holds the lock.", example = "true")
-          boolean acquired,
-      @Schema(
-              description = "The fencing token; omitted unless the lock was acquired.",
-              example = "913")
-          @Nullable Long token,
-      @Schema(
-              description =
-                  "The lease began at least this many milliseconds after the request was sent.",
-              example = "0")
-          long waitedMs) {}
+      @Doc("Whether the caller holds the lock.") boolean acquired,
+      @Doc("The fencing token; omitted unless the lock was acquired.") @Nullable Long token,
+      long waitedMs) {}
 
   @Schema(name = "LockRenewal", description = "The renewal of a lock.")
   record Renew(
-      @Schema(
-              description = "The name of the lock.",
-              example = "locks/report",
-              requiredMode = REQUIRED)
-          @Nullable String lock,
-      @Schema(description = "The fencing token.", example = "913", requiredMode = REQUIRED)
-          @Nullable Long token,
-      @Schema(
-              description =
-                  "A new duration for the lease, from 1 ms. By default, the duration stays.",
-              example = "PT30S")
+      @Doc.Required @Nullable String lock,
+      @Doc.Required @Nullable Long token,
+      @Doc("A new duration for the lease, from 1 ms. By default, the duration stays.")
           @Nullable String lease) {}
 
   @Schema(
@@ -77,37 +46,26 @@ final class LockJson {
       description =
           "A lock to release: its `token`, or the `requestId` of a request that was given up.")
   record Release(
-      @Schema(
-              description = "The name of the lock.",
-              example = "locks/report",
-              requiredMode = REQUIRED)
-          @Nullable String lock,
-      @Schema(description = "The fencing token.", example = "913") @Nullable Long token,
-      @Schema(
-              description = "Ends the wait of this request, or releases its lock.",
-              example = "6f1c2a9e",
-              maxLength = 64)
+      @Doc.Required @Nullable String lock,
+      @Nullable Long token,
+      @Doc("Ends the wait of this request, or releases its lock.")
+          @Doc.Example("6f1c2a9e")
+          @Schema(maxLength = 64)
           @Nullable String requestId) {}
 
   @Schema(name = "LockHolder", description = "The holder of a lock.")
   record Holder(
-      @Schema(description = "The name of the holder.", example = "host-1") String owner,
-      @Schema(description = "The fencing token.", example = "913") long token,
-      @Schema(description = "When the lock was acquired.", example = "2026-11-24T12:00:00.123Z")
-          Instant since,
-      @Schema(
-              description = "When the lease ends unless it is renewed.",
-              example = "2026-11-24T12:00:00.123Z")
+      @Doc("The name of the holder.") @Doc.Example("host-1") String owner,
+      long token,
+      @Doc("When the lock was acquired.") Instant since,
+      @Doc("When the lease ends unless it is renewed.") @Doc.Example("2026-11-24T12:00:00.123Z")
           Instant expiresAt) {}
 
   @Schema(name = "LockStatus", description = "A lock with its holder and its waiters.")
   record Status(
-      @Schema(description = "The name of the lock.", example = "locks/report") String name,
-      @Schema(description = "The holder; omitted if its lease has just ended.")
-          @Nullable Holder holder,
-      @Schema(
-              description = "The owners of the first 1,000 waiters, in order.",
-              example = "[\"host-2\"]")
+      @Doc("The name of the lock.") @Doc.Example("locks/report") String name,
+      @Doc("The holder; omitted if its lease has just ended.") @Nullable Holder holder,
+      @Doc("The owners of the first 1,000 waiters, in order.") @Doc.Example("[\"host-2\"]")
           List<String> waiters) {
 
     static Status of(Locks.Status lock) {
@@ -123,9 +81,7 @@ final class LockJson {
 
   @Schema(name = "LockPage", description = "A page of locks.")
   record Listing(
-      @Schema(description = "The locks, in the order of their names.") List<Status> locks,
-      @Schema(
-              description = "The `after` of the next page; omitted on the last page.",
-              example = "locks/report")
+      @Doc("The locks, in the order of their names.") List<Status> locks,
+      @Doc("The `after` of the next page; omitted on the last page.") @Doc.Example("locks/report")
           @Nullable String next) {}
 }

@@ -1,9 +1,6 @@
 package io.varve.web.coordination;
 
 import io.swagger.v3.oas.annotations.Operation;
-import io.swagger.v3.oas.annotations.media.Content;
-import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
@@ -13,16 +10,16 @@ import io.varve.txn.coordination.Locks;
 import io.varve.txn.coordination.ResourceName;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.TxnRequest;
+import io.varve.web.http.GetJson;
+import io.varve.web.http.PostJson;
 import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiResult;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.DataCall;
 import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Objects;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -54,15 +51,11 @@ final class LocksController {
     ErrorCode.DISK_FULL,
     ErrorCode.WRITE_STALL
   })
-  @ApiResponse(
-      responseCode = "200",
-      description = "The lock was acquired, or the wait has ended.",
-      content = @Content(schema = @Schema(implementation = LockJson.Acquired.class)))
+  @ApiResult(
+      value = "The lock was acquired, or the wait has ended.",
+      body = LockJson.Acquired.class)
   @ServedBy(forwarding = ServedBy.Forwarding.WAITING)
-  @PostMapping(
-      path = "/v1/locks/acquire",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @PostJson("/v1/locks/acquire")
   @DataCall
   void acquireLock(
       ApiRequest request, HttpServletResponse response, @RequestBody LockJson.Acquire body)
@@ -88,14 +81,8 @@ final class LocksController {
 
   @Operation(summary = "Renew a lock", description = "Starts the lease of the holder anew.")
   @ApiErrors({ErrorCode.LOCK_LOST, ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
-  @ApiResponse(
-      responseCode = "200",
-      description = "The lock was renewed.",
-      content = @Content(schema = @Schema(implementation = CoordinationCalls.Renewed.class)))
-  @PostMapping(
-      path = "/v1/locks/renew",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult(value = "The lock was renewed.", body = CoordinationCalls.Renewed.class)
+  @PostJson("/v1/locks/renew")
   @DataCall
   void renewLock(ApiRequest request, HttpServletResponse response, @RequestBody LockJson.Renew body)
       throws IOException {
@@ -113,14 +100,10 @@ final class LocksController {
       description =
           "Passes the lock to the next waiter. The lock of a later holder is not affected.")
   @ApiErrors({ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
-  @ApiResponse(
-      responseCode = "200",
-      description = "The caller does not hold the lock any more.",
-      content = @Content(schema = @Schema(implementation = CoordinationCalls.Released.class)))
-  @PostMapping(
-      path = "/v1/locks/release",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult(
+      value = "The caller does not hold the lock any more.",
+      body = CoordinationCalls.Released.class)
+  @PostJson("/v1/locks/release")
   @DataCall
   void releaseLock(
       ApiRequest request, HttpServletResponse response, @RequestBody LockJson.Release body)
@@ -138,11 +121,8 @@ final class LocksController {
       summary = "List the locks",
       description = "Lists the locks that are held, and that the caller may read.")
   @CoordinationCalls.ListParameters
-  @ApiResponse(
-      responseCode = "200",
-      description = "A page of locks.",
-      content = @Content(schema = @Schema(implementation = LockJson.Listing.class)))
-  @GetMapping(path = "/v1/locks", produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult(value = "A page of locks.", body = LockJson.Listing.class)
+  @GetJson("/v1/locks")
   void listLocks(ApiRequest request, HttpServletResponse response) throws IOException {
     CoordinationCalls.Page<Locks.Status> page = calls.list(request, locks()::list);
     calls.send(

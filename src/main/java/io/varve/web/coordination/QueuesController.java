@@ -2,9 +2,7 @@ package io.varve.web.coordination;
 
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
-import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
@@ -19,8 +17,11 @@ import io.varve.txn.coordination.Receipt;
 import io.varve.txn.coordination.ResourceName;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.TxnRequest;
+import io.varve.web.http.GetJson;
+import io.varve.web.http.PostJson;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiResult;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.DataCall;
 import io.varve.web.request.ServedBy;
@@ -31,9 +32,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -62,15 +60,9 @@ final class QueuesController {
               + " lease. If no job is ready, the request waits up to `maxWait`. A job whose lease"
               + " expires is delivered again.")
   @ApiErrors({ErrorCode.CALL_FINISHED, ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
-  @ApiResponse(
-      responseCode = "200",
-      description = "The claimed jobs.",
-      content = @Content(schema = @Schema(implementation = QueueJson.Claimed.class)))
+  @ApiResult(value = "The claimed jobs.", body = QueueJson.Claimed.class)
   @ServedBy(forwarding = ServedBy.Forwarding.WAITING)
-  @PostMapping(
-      path = "/v1/queues/claim",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @PostJson("/v1/queues/claim")
   @DataCall
   void claimJobs(
       ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.Claim body)
@@ -97,14 +89,8 @@ final class QueuesController {
 
   @Operation(summary = "Renew a claim", description = "Starts the lease of a claim anew.")
   @ApiErrors({ErrorCode.JOB_LOST, ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
-  @ApiResponse(
-      responseCode = "200",
-      description = "The claim was renewed.",
-      content = @Content(schema = @Schema(implementation = CoordinationCalls.Renewed.class)))
-  @PostMapping(
-      path = "/v1/queues/renew",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult(value = "The claim was renewed.", body = CoordinationCalls.Renewed.class)
+  @PostJson("/v1/queues/renew")
   @DataCall
   void renewClaim(
       ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.Renew body)
@@ -124,14 +110,8 @@ final class QueuesController {
           "Ends a claim. The job returns after a delay, or becomes a dead letter after its last"
               + " attempt.")
   @ApiErrors({ErrorCode.JOB_LOST, ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
-  @ApiResponse(
-      responseCode = "200",
-      description = "The failure was counted.",
-      content = @Content(schema = @Schema(implementation = QueueJson.Failed.class)))
-  @PostMapping(
-      path = "/v1/queues/fail",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult(value = "The failure was counted.", body = QueueJson.Failed.class)
+  @PostJson("/v1/queues/fail")
   @DataCall
   void failJob(ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.Fail body)
       throws IOException {
@@ -148,14 +128,8 @@ final class QueuesController {
 
   @Operation(summary = "Release a job", description = "Ends a claim without counting a failure.")
   @ApiErrors({ErrorCode.JOB_LOST, ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
-  @ApiResponse(
-      responseCode = "200",
-      description = "The claim has ended.",
-      content = @Content(schema = @Schema(implementation = CoordinationCalls.Released.class)))
-  @PostMapping(
-      path = "/v1/queues/release",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult(value = "The claim has ended.", body = CoordinationCalls.Released.class)
+  @PostJson("/v1/queues/release")
   @DataCall
   void releaseJob(
       ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.Release body)
@@ -185,15 +159,9 @@ final class QueuesController {
               + " receipt and without counting a failure. Their workers can no longer acknowledge"
               + " them.")
   @ApiErrors({ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
-  @ApiResponse(
-      responseCode = "200",
-      description = "The claims have ended, if there were any.",
-      content = @Content(schema = @Schema(implementation = QueueJson.TakenBack.class)))
+  @ApiResult(value = "The claims have ended, if there were any.", body = QueueJson.TakenBack.class)
   @ServedBy(forwarding = ServedBy.Forwarding.LONG)
-  @PostMapping(
-      path = "/v1/queues/take-back",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @PostJson("/v1/queues/take-back")
   @DataCall
   void takeBackJobs(
       ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.TakeBack body)
@@ -222,15 +190,9 @@ final class QueuesController {
       summary = "Requeue all dead letters",
       description = "Makes all dead letters of a queue ready, in several commits.")
   @ApiErrors({ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
-  @ApiResponse(
-      responseCode = "200",
-      description = "The dead letters were requeued.",
-      content = @Content(schema = @Schema(implementation = QueueJson.Requeued.class)))
+  @ApiResult(value = "The dead letters were requeued.", body = QueueJson.Requeued.class)
   @ServedBy(forwarding = ServedBy.Forwarding.LONG)
-  @PostMapping(
-      path = "/v1/queues/requeue-all",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @PostJson("/v1/queues/requeue-all")
   @DataCall
   void requeueAllJobs(
       ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.QueueName body)
@@ -244,11 +206,8 @@ final class QueuesController {
       description =
           "Lists the queues that have a job or a dead letter, and that the caller may read.")
   @CoordinationCalls.ListParameters
-  @ApiResponse(
-      responseCode = "200",
-      description = "A page of queues.",
-      content = @Content(schema = @Schema(implementation = QueueJson.Listing.class)))
-  @GetMapping(path = "/v1/queues", produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult(value = "A page of queues.", body = QueueJson.Listing.class)
+  @GetJson("/v1/queues")
   void listQueues(ApiRequest request, HttpServletResponse response) throws IOException {
     CoordinationCalls.Page<Queues.Status> page = calls.list(request, queues()::list);
     calls.send(
@@ -267,7 +226,6 @@ final class QueuesController {
   @Parameter(
       name = "queue",
       description = "The name of the queue.",
-      schema = @Schema(type = "string"),
       example = "queues/mail",
       required = true)
   @Parameter(
@@ -278,7 +236,6 @@ final class QueuesController {
   @Parameter(
       name = "after",
       description = "Only jobs after this id. To continue a list, pass its `next`.",
-      schema = @Schema(type = "string"),
       example = "0000000000000905-000000")
   @Parameter(
       name = "limit",
@@ -291,11 +248,8 @@ final class QueuesController {
               maximum = "1000",
               defaultValue = "100"),
       example = "50")
-  @ApiResponse(
-      responseCode = "200",
-      description = "A page of jobs.",
-      content = @Content(schema = @Schema(implementation = QueueJson.Jobs.class)))
-  @GetMapping(path = "/v1/queues/jobs", produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult(value = "A page of jobs.", body = QueueJson.Jobs.class)
+  @GetJson("/v1/queues/jobs")
   void listJobs(ApiRequest request, HttpServletResponse response) throws IOException {
     ResourceName queue = ResourceName.parse("queue", request.query().text("queue"));
     request.caller().require(Action.READ, queue.key());

@@ -1,9 +1,7 @@
 package io.varve.web.data;
 
 import io.swagger.v3.oas.annotations.media.ArraySchema;
-import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.Key;
 import io.varve.model.StoreErrors;
@@ -20,9 +18,12 @@ import io.varve.web.data.write.WriteCommand;
 import io.varve.web.data.write.WriteExecutor;
 import io.varve.web.data.write.WriteResponse;
 import io.varve.web.http.FieldValidation;
+import io.varve.web.http.PostJson;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.openapi.Idempotent;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.DataCall;
@@ -31,8 +32,6 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.annotation.JsonSerialize;
@@ -69,14 +68,8 @@ final class BatchController {
               + " operation takes effect.")
   @Idempotent
   @ApiErrors({ErrorCode.KEY_TOO_LARGE, ErrorCode.VALUE_TOO_LARGE})
-  @ApiResponse(
-      responseCode = "200",
-      description = "The writes are committed.",
-      content = @Content(schema = @Schema(implementation = BatchResponse.class)))
-  @PostMapping(
-      path = "/v1/batch",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult(value = "The writes are committed.", body = BatchResponse.class)
+  @PostJson("/v1/batch")
   @DataCall
   void runBatch(ApiRequest request, HttpServletResponse response, @RequestBody BatchRequest body)
       throws IOException {
@@ -138,29 +131,21 @@ final class BatchController {
 
   @Schema(description = "Writes to apply in one commit.")
   record BatchRequest(
-      @Schema(description = "Puts, deletes and range deletes, in order.")
+      @Doc("Puts, deletes and range deletes, in order.")
           @Nullable List<@Nullable OperationJson> operations,
-      @Schema(
-              description =
-                  "A label for the commit. Other clients see the label when they conflict"
-                      + " with this commit.",
-              example = "billing",
-              maxLength = FieldValidation.MAX_LABEL_LENGTH)
+      @Doc(
+              "A label for the commit. Other clients see the label when they conflict with this"
+                  + " commit.")
+          @Schema(maxLength = FieldValidation.MAX_LABEL_LENGTH)
           @Nullable String label) {}
 
   @Schema(description = "The result of a batch.")
   record BatchResponse(
-      @Schema(
-              description =
-                  "The revision of the commit, or the revision that was read if the batch was"
-                      + " empty.",
-              example = "913")
+      @Doc("The revision of the commit, or the revision that was read if the batch was empty.")
           @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long revision,
-      @Schema(description = "The newest revision that survives a power failure.", example = "913")
-          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
-          long durableRevision,
-      @Schema(description = "The number of operations.", example = "2") int operations,
+      @JsonSerialize(using = RevisionPlaceholder.Writer.class) long durableRevision,
+      @Doc("The number of operations.") @Doc.Example("2") int operations,
       @ArraySchema(
               arraySchema =
                   @Schema(

@@ -5,6 +5,7 @@ import io.varve.store.MvccTransactionManager;
 import io.varve.txn.IdempotentRequests;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.FieldValidation;
+import io.varve.web.http.PostJson;
 import io.varve.web.idempotency.ClientId;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.request.ApiRequest;
@@ -12,8 +13,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -37,10 +36,7 @@ final class ClientsController {
   /** A new id, and how long it lasts. */
   record ClientResponse(String id, long ttlMs) {}
 
-  @PostMapping(
-      path = "/v1/clients",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @PostJson("/v1/clients")
   ClientResponse issueClientId(ApiRequest request, @RequestBody ClientRequest body) {
     Duration wanted =
         FieldValidation.duration("ttl", Objects.requireNonNullElse(body.ttl(), ""), "PT10M");

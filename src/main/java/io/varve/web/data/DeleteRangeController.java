@@ -1,9 +1,7 @@
 package io.varve.web.data;
 
 import io.swagger.v3.oas.annotations.Parameter;
-import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.txn.WriteView;
 import io.varve.txn.ops.ConditionalTxn;
@@ -18,6 +16,8 @@ import io.varve.web.data.write.WriteResponse;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.openapi.Idempotent;
 import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -59,10 +59,7 @@ final class DeleteRangeController {
           "Counts all deleted keys, however many there are. This takes longer for a large range.",
       schema = @Schema(type = "boolean", defaultValue = "false"))
   @Idempotent
-  @ApiResponse(
-      responseCode = "200",
-      description = "The range was deleted.",
-      content = @Content(schema = @Schema(implementation = DeleteRangeResponse.class)))
+  @ApiResult(value = "The range was deleted.", body = DeleteRangeResponse.class)
   @DeleteMapping(path = "/v1/entries", produces = MediaType.APPLICATION_JSON_VALUE)
   void deleteEntries(ApiRequest request, HttpServletResponse response) throws IOException {
     QueryParameters query = request.query();
@@ -92,23 +89,13 @@ final class DeleteRangeController {
 
   @Schema(description = "The result of a range delete.")
   record DeleteRangeResponse(
-      @Schema(
-              description =
-                  "The revision of the commit, or the revision that was read if the range was"
-                      + " empty.",
-              example = "913")
+      @Doc("The revision of the commit, or the revision that was read if the range was empty.")
           @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long revision,
-      @Schema(description = "The newest revision that survives a power failure.", example = "913")
-          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
-          long durableRevision,
-      @Schema(
-              description = "The number of deleted keys that were counted. See `more`.",
-              example = "12")
+      @JsonSerialize(using = RevisionPlaceholder.Writer.class) long durableRevision,
+      @Doc("The number of deleted keys that were counted. See `more`.") @Doc.Example("12")
           long keys,
-      @Schema(
-              description = "True if more keys were deleted than counted; otherwise omitted.",
-              example = "true")
+      @Doc("True if more keys were deleted than counted; otherwise omitted.")
           @Nullable Boolean more) {
     static DeleteRangeResponse of(
         OperationResult.RangeDeleted deleted, long revision, long durable) {

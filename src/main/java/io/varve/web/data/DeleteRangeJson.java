@@ -6,6 +6,7 @@ import io.varve.model.StoreErrors;
 import io.varve.txn.ops.Operation;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.json.Bytes;
+import io.varve.web.openapi.Doc;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
@@ -15,24 +16,13 @@ import tools.jackson.databind.annotation.JsonDeserialize;
 
 @Schema(name = "DeleteRange", description = "A delete of all keys in a range.")
 record DeleteRangeJson(
-    @Schema(description = "Only keys that begin with this prefix.", example = "sessions/")
-        @JsonDeserialize(using = BoundReader.class)
-        @Nullable Bytes prefix,
-    @Schema(description = "The first key of the range, inclusive.", example = "sessions/10")
-        @JsonDeserialize(using = BoundReader.class)
-        @Nullable Bytes start,
-    @Schema(description = "The end of the range, exclusive.", example = "sessions/20")
-        @JsonDeserialize(using = BoundReader.class)
-        @Nullable Bytes end,
-    @Schema(
-            description = "`true` deletes every key. Use it in place of the other bounds.",
-            example = "false")
+    @Doc.Example("sessions/") @JsonDeserialize(using = BoundReader.class) @Nullable Bytes prefix,
+    @Doc.Example("sessions/10") @JsonDeserialize(using = BoundReader.class) @Nullable Bytes start,
+    @Doc.Example("sessions/20") @JsonDeserialize(using = BoundReader.class) @Nullable Bytes end,
+    @Doc("`true` deletes every key. Use it in place of the other bounds.") @Doc.Example("false")
         @Nullable Boolean all,
-    @Schema(
-            description =
-                "Counts all deleted keys, however many there are. This takes longer for a large"
-                    + " range.",
-            example = "false")
+    @Doc("Counts all deleted keys, however many there are. This takes longer for a large range.")
+        @Doc.Example("false")
         @Nullable Boolean countAll) {
   Operation.DeleteRange toOperation(String field) {
     return new Operation.DeleteRange(toRange(field), Boolean.TRUE.equals(countAll));

@@ -7,34 +7,21 @@ import io.varve.model.history.Change;
 import io.varve.web.data.write.RevisionPlaceholder;
 import io.varve.web.http.ExpiryParser;
 import io.varve.web.json.Bytes;
+import io.varve.web.openapi.Doc;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.annotation.JsonSerialize;
 
 @Schema(name = "Entry", description = "A key with its value.")
 public record EntryJson(
-    @Schema(description = "The key.", example = "users/42") Bytes key,
-    @Schema(description = "The value; omitted if only keys were requested.", example = "Ada")
-        @Nullable Bytes value,
-    @Schema(
-            description = "The content type of the value; omitted if it has none.",
-            example = "text/plain")
-        @Nullable String contentType,
-    @Schema(
-            description = "The time when the key expires; omitted if it does not.",
-            example = "2030-01-01T00:00:00Z")
-        @Nullable Instant expiresAt,
-    @Schema(
-            description =
-                "The revision that wrote the entry; 0 for an uncommitted write of the same"
-                    + " transaction.",
-            example = "913")
+    Bytes key,
+    @Doc("The value; omitted if only keys were requested.") @Nullable Bytes value,
+    @Nullable String contentType,
+    @Nullable Instant expiresAt,
+    @Doc("The revision that wrote the entry; 0 for an uncommitted write of the same transaction.")
         @JsonSerialize(using = RevisionPlaceholder.Writer.class)
         long revision,
-    @Schema(
-            description =
-                "True for a deleted key in a response with `changedSince`; otherwise omitted.",
-            example = "true")
+    @Doc("True for a deleted key in a response with `changedSince`; otherwise omitted.")
         @Nullable Boolean deleted) {
   static EntryJson of(Entry entry) {
     return of(entry, entry.revision().value(), false);

@@ -24,6 +24,8 @@ import io.varve.web.http.QueryParameters;
 import io.varve.web.http.Representation;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResponseHeaders;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.openapi.Idempotent;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.DataCall;
@@ -109,10 +111,7 @@ final class KvController {
       description = "If the key does not exist, no revision is created.")
   @ApiParams.Key
   @Idempotent
-  @ApiResponse(
-      responseCode = "200",
-      description = "The key was deleted, or did not exist.",
-      content = @Content(schema = @Schema(implementation = DeleteResponse.class)))
+  @ApiResult(value = "The key was deleted, or did not exist.", body = DeleteResponse.class)
   @DeleteMapping(produces = MediaType.APPLICATION_JSON_VALUE)
   @DataCall
   void deleteKey(ApiRequest request, HttpServletResponse response) throws IOException {
@@ -151,19 +150,13 @@ final class KvController {
 
   @Schema(description = "The result of a PUT.")
   record PutResponse(
-      @Schema(description = "The revision of the commit.", example = "913")
-          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
-          long revision,
-      @Schema(description = "Whether the key was created.", example = "true") boolean created) {}
+      @JsonSerialize(using = RevisionPlaceholder.Writer.class) long revision,
+      @Doc("Whether the key was created.") boolean created) {}
 
   @Schema(description = "The result of a DELETE.")
   record DeleteResponse(
-      @Schema(
-              description =
-                  "The revision of the commit, or the revision that was read if the key did not"
-                      + " exist.",
-              example = "913")
+      @Doc("The revision of the commit, or the revision that was read if the key did not exist.")
           @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long revision,
-      @Schema(description = "Whether the key existed.", example = "true") boolean deleted) {}
+      @Doc("Whether the key existed.") boolean deleted) {}
 }

@@ -4,6 +4,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.Key;
 import io.varve.model.StoreErrors;
 import io.varve.web.json.Bytes;
+import io.varve.web.openapi.Doc;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.DeserializationContext;
@@ -45,8 +46,8 @@ final class PutKeyJson {
           "A key that is generated from its prefix, 16 digits of the revision, and 6 digits that"
               + " number the generated keys of the commit.")
   record RevisionKeyJson(
-      @Schema(description = "The prefix of the key.", example = "log/") String prefix,
-      @Schema(description = "Always true.", example = "true") boolean revision) {}
+      @Doc("The prefix of the key.") @Doc.Example("log/") String prefix,
+      @Doc("Always true.") @Doc.Example("true") boolean revision) {}
 
   static final class Reader extends ValueDeserializer<PutKeyJson> {
     private static final Bytes.Reader BYTES = new Bytes.Reader();

@@ -6,6 +6,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.StoreException;
 import io.varve.web.json.Bytes;
+import io.varve.web.openapi.Doc;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,14 +18,10 @@ import org.jspecify.annotations.Nullable;
     description =
         "A range of keys: a `prefix`, or `start` and `end`. Without any of them, all keys.")
 record RangeJson(
-    @Schema(
-            description = "Only keys that begin with this prefix; empty for all keys.",
-            example = "users/")
+    @Doc("Only keys that begin with this prefix; empty for all keys.") @Doc.Example("users/")
         @Nullable Bytes prefix,
-    @Schema(description = "The first key of the range, inclusive.", example = "users/10")
-        @Nullable Bytes start,
-    @Schema(description = "The end of the range, exclusive.", example = "users/20")
-        @Nullable Bytes end) {
+    @Nullable Bytes start,
+    @Nullable Bytes end) {
   /** Returns the range; errors name {@code field}. */
   KeyRange toRange(String field) {
     Key begin = keyOrNull(prefix);

@@ -5,6 +5,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.txn.ops.OperationResult;
 import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.data.write.RevisionPlaceholder;
+import io.varve.web.openapi.Doc;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,18 +17,18 @@ import tools.jackson.databind.annotation.JsonSerialize;
     minProperties = 1,
     maxProperties = 1)
 public record ResultJson(
-    @Schema(description = "The result of a get.") @Nullable GetResult get,
-    @Schema(description = "The result of a put.") @Nullable PutResult put,
-    @Schema(description = "The result of a delete.") @Nullable DeleteResult delete,
-    @Schema(description = "The result of a scan.") @Nullable ScanResult scan,
-    @Schema(description = "The result of an add.") @Nullable AddResult add,
-    @Schema(description = "The result of a count.") @Nullable CountResult count,
-    @Schema(description = "The result of a pop.") @Nullable PopResult pop,
-    @Schema(description = "The result of a range delete.") @Nullable DeleteRangeResult deleteRange,
-    @Schema(description = "The result of a touch.") @Nullable TouchResult touch,
-    @Schema(description = "The result of an enqueue.") StepJson.@Nullable Enqueued enqueue,
-    @Schema(description = "The result of an acknowledgment.") StepJson.@Nullable Done acknowledge,
-    @Schema(description = "The result of a fence.") StepJson.@Nullable Done fence) {
+    @Doc("The result of a get.") @Nullable GetResult get,
+    @Doc("The result of a put.") @Nullable PutResult put,
+    @Doc("The result of a delete.") @Nullable DeleteResult delete,
+    @Doc("The result of a scan.") @Nullable ScanResult scan,
+    @Doc("The result of an add.") @Nullable AddResult add,
+    @Doc("The result of a count.") @Nullable CountResult count,
+    @Doc("The result of a pop.") @Nullable PopResult pop,
+    @Doc("The result of a range delete.") @Nullable DeleteRangeResult deleteRange,
+    @Doc("The result of a touch.") @Nullable TouchResult touch,
+    @Doc("The result of an enqueue.") StepJson.@Nullable Enqueued enqueue,
+    @Doc("The result of an acknowledgment.") StepJson.@Nullable Done acknowledge,
+    @Doc("The result of a fence.") StepJson.@Nullable Done fence) {
   /** The revision of writes that are not committed yet. */
   public static final long BUFFERED = 0;
 
@@ -110,47 +111,35 @@ public record ResultJson(
   @JsonInclude(JsonInclude.Include.ALWAYS)
   @Schema(description = "The result of a get.")
   record GetResult(
-      @Schema(description = "The entry, or null if the key does not exist.")
-          @Nullable EntryJson entry) {}
+      @Doc("The entry, or null if the key does not exist.") @Nullable EntryJson entry) {}
 
   @Schema(description = "The result of a put. It has either `revision` or `buffered`.")
   record PutResult(
-      @Schema(description = "The revision of the commit.", example = "913")
-          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
-          @Nullable Long revision,
-      @Schema(description = "True if the write is buffered until the commit.", example = "true")
-          @Nullable Boolean buffered,
-      @Schema(
-              description = "The key, if it was generated from the revision; otherwise omitted.",
-              implementation = String.class,
-              example = "log/0000000000000913-000000")
+      @JsonSerialize(using = RevisionPlaceholder.Writer.class) @Nullable Long revision,
+      @Doc("True if the write is buffered until the commit.") @Nullable Boolean buffered,
+      @Doc("The key, if it was generated from the revision; otherwise omitted.")
+          @Doc.Example("log/0000000000000913-000000")
+          @Schema(implementation = String.class)
           @Nullable GeneratedKeyJson key) {
     static final PutResult BUFFERED = new PutResult(null, true, null);
   }
 
   @Schema(description = "The result of a touch.")
-  record TouchResult(
-      @Schema(description = "Whether the key existed.", example = "true") boolean touched) {}
+  record TouchResult(@Doc("Whether the key existed.") boolean touched) {}
 
   @Schema(description = "The result of a delete.")
-  record DeleteResult(
-      @Schema(description = "Whether the key existed.", example = "true") boolean deleted) {}
+  record DeleteResult(@Doc("Whether the key existed.") boolean deleted) {}
 
   @Schema(description = "The result of a scan.")
   record ScanResult(
-      @Schema(description = "The entries, in the order of the scan.") List<EntryJson> entries,
-      @Schema(
-              description = "True if the range contains more entries; otherwise omitted.",
-              example = "true")
-          @Nullable Boolean more) {}
+      @Doc("The entries, in the order of the scan.") List<EntryJson> entries,
+      @Nullable Boolean more) {}
 
   @Schema(description = "The result of an add.")
   record AddResult(
-      @Schema(description = "The new value.", example = "5") long value,
-      @Schema(
-              description =
-                  "The new value as text, for clients whose numbers are not exact beyond 2^53 - 1.",
-              example = "5")
+      @Doc("The new value.") @Doc.Example("5") long value,
+      @Doc("The new value as text, for clients whose numbers are not exact beyond 2^53 - 1.")
+          @Doc.Example("5")
           String text) {
     static AddResult of(long sum) {
       return new AddResult(sum, Long.toString(sum));
@@ -158,26 +147,19 @@ public record ResultJson(
   }
 
   @Schema(description = "The result of a count.")
-  record CountResult(@Schema(description = "The number of keys.", example = "12") long keys) {}
+  record CountResult(@Doc("The number of keys.") @Doc.Example("12") long keys) {}
 
   @Schema(description = "The result of a range delete.")
   record DeleteRangeResult(
-      @Schema(
-              description = "The number of deleted keys that were counted. See `more`.",
-              example = "12")
+      @Doc("The number of deleted keys that were counted. See `more`.") @Doc.Example("12")
           long keys,
-      @Schema(
-              description = "True if more keys were deleted than counted; otherwise omitted.",
-              example = "true")
+      @Doc("True if more keys were deleted than counted; otherwise omitted.")
           @Nullable Boolean more) {}
 
   @Schema(description = "The result of a pop.")
   record PopResult(
-      @Schema(description = "The removed entries, in the order of keys.") List<EntryJson> entries,
-      @Schema(
-              description = "True if the range contains more entries; otherwise omitted.",
-              example = "true")
-          @Nullable Boolean more) {
+      @Doc("The removed entries, in the order of keys.") List<EntryJson> entries,
+      @Nullable Boolean more) {
     static PopResult of(OperationResult.Popped popped, long revision) {
       return new PopResult(
           popped.entries().stream().map(entry -> EntryJson.of(entry, revision, false)).toList(),

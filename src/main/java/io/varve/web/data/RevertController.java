@@ -1,8 +1,6 @@
 package io.varve.web.data;
 
-import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.HistoryErrors;
 import io.varve.model.KeyRange;
@@ -27,12 +25,15 @@ import io.varve.web.data.write.RevisionPlaceholder;
 import io.varve.web.data.write.WriteCommand;
 import io.varve.web.data.write.WriteExecutor;
 import io.varve.web.data.write.WriteResponse;
+import io.varve.web.http.PostJson;
 import io.varve.web.json.BoundsJson;
 import io.varve.web.json.Bytes;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.openapi.Idempotent;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
@@ -41,8 +42,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.annotation.JsonSerialize;
@@ -88,20 +87,14 @@ final class RevertController {
     ErrorCode.TAG_NOT_FOUND,
     ErrorCode.UNSAFE_REVERT,
     ErrorCode.KEY_TOO_LARGE,
-    ErrorCode.VALUE_TOO_LARGE,
-    ErrorCode.REVISION_IN_FUTURE,
-    ErrorCode.REVISION_PRUNED,
-    ErrorCode.REVISION_LOST
+    ErrorCode.VALUE_TOO_LARGE
   })
+  @ApiErrors.AtRevision
   @Idempotent
-  @ApiResponse(
-      responseCode = "200",
-      description = "The range was reverted, or the dry run has counted the writes.",
-      content = @Content(schema = @Schema(implementation = RevertResponse.class)))
-  @PostMapping(
-      path = "/v1/revert",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult(
+      value = "The range was reverted, or the dry run has counted the writes.",
+      body = RevertResponse.class)
+  @PostJson("/v1/revert")
   void revertRange(ApiRequest request, HttpServletResponse response, @RequestBody RevertJson body)
       throws IOException {
     RevertRequest.OfCommit ofCommit = body.toCommitRequest();
@@ -208,63 +201,40 @@ final class RevertController {
 
   @Schema(description = "A summary of the writes of a revert.")
   record RevertResponse(
-      @Schema(
-              description =
-                  "The revision of the commit, or the revision that was read if nothing was"
-                      + " written.",
-              example = "913")
+      @Doc("The revision of the commit, or the revision that was read if nothing was written.")
           @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long revision,
-      @Schema(description = "The newest revision that survives a power failure.", example = "913")
-          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
-          long durableRevision,
-      @Schema(description = "The revision whose state is restored.", example = "905")
-          long revertedTo,
-      @Schema(description = "The number of keys that are created again.", example = "1") long added,
-      @Schema(description = "The number of keys that are overwritten.", example = "100")
-          long changed,
-      @Schema(description = "The number of keys that are deleted.", example = "2") long removed,
-      @Schema(
-              description =
-                  "The number of keys that differ but are not changed: the keys of etcd leases, and"
-                      + " keys of which only the expiry was renewed.",
-              example = "0")
+      @JsonSerialize(using = RevisionPlaceholder.Writer.class) long durableRevision,
+      @Doc("The revision whose state is restored.") @Doc.Example("905") long revertedTo,
+      @Doc("The number of keys that are created again.") @Doc.Example("1") long added,
+      @Doc("The number of keys that are overwritten.") @Doc.Example("100") long changed,
+      @Doc("The number of keys that are deleted.") @Doc.Example("2") long removed,
+      @Doc(
+              "The number of keys that differ but are not changed: the keys of etcd leases, and"
+                  + " keys of which only the expiry was renewed.")
+          @Doc.Example("0")
           long leftAlone,
-      @Schema(
-              description =
-                  "True if the undone commit also added or acknowledged jobs, which a revert never"
-                      + " changes; otherwise omitted. Only its author and a reader of all keys are"
-                      + " told.",
-              example = "true")
+      @Doc(
+              "True if the undone commit also added or acknowledged jobs, which a revert never"
+                  + " changes; otherwise omitted. Only its author and a reader of all keys are"
+                  + " told.")
           @Nullable Boolean jobsLeftAlone,
-      @Schema(description = "The bytes of the keys and values that are written.", example = "4096")
-          long bytes,
-      @Schema(
-              description =
-                  "True if a dry run finds that the revert exceeds the limits of a"
-                      + " transaction; otherwise omitted.",
-              example = "true")
+      @Doc("The bytes of the keys and values that are written.") @Doc.Example("4096") long bytes,
+      @Doc(
+              "True if a dry run finds that the revert exceeds the limits of a transaction;"
+                  + " otherwise omitted.")
           @Nullable Boolean tooLarge,
-      @Schema(
-              description =
-                  "The first 20 keys that the revert would write; present only for a dry run.",
-              example = "[\"config/timeout\"]")
+      @Doc("The first 20 keys that the revert would write; present only for a dry run.")
+          @Doc.Example("[\"config/timeout\"]")
           @Nullable List<Bytes> firstKeys,
-      @Schema(
-              description =
-                  "True if the undone commit may also have changed keys outside of the requested"
-                      + " range, or keys and jobs that the caller may not read. These stay."
-                      + " Otherwise omitted.",
-              example = "true")
+      @Doc(
+              "True if the undone commit may also have changed keys outside of the requested range,"
+                  + " or keys and jobs that the caller may not read. These stay. Otherwise"
+                  + " omitted.")
           @Nullable Boolean partial,
-      @Schema(
-              description =
-                  "The first 100 ranges that `skipMissing` has left out; omitted if there are"
-                      + " none.")
+      @Doc("The first 100 ranges that `skipMissing` has left out; omitted if there are none.")
           @Nullable List<BoundsJson> skipped,
-      @Schema(
-              description = "The number of all such ranges; omitted if there are none.",
-              example = "1")
+      @Doc("The number of all such ranges; omitted if there are none.") @Doc.Example("1")
           @Nullable Integer skippedRanges) {
 
     private static RevertResponse of(

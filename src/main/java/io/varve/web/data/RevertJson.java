@@ -11,6 +11,7 @@ import io.varve.txn.RevertRequest;
 import io.varve.web.data.DeleteRangeJson.BoundReader;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.json.Bytes;
+import io.varve.web.openapi.Doc;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -23,59 +24,43 @@ import tools.jackson.databind.annotation.JsonDeserialize;
         "The range to revert, and its earlier state as `revision`, `tag` or `at`."
             + " Alternatively, a `commit` to undo.")
 record RevertJson(
-    @Schema(description = "Only keys that begin with this prefix.", example = "config/")
-        @JsonDeserialize(using = BoundReader.class)
-        @Nullable Bytes prefix,
-    @Schema(description = "The first key of the range, inclusive.", example = "config/a")
-        @JsonDeserialize(using = BoundReader.class)
-        @Nullable Bytes start,
-    @Schema(description = "The end of the range, exclusive.", example = "config/n")
-        @JsonDeserialize(using = BoundReader.class)
-        @Nullable Bytes end,
-    @Schema(
-            description =
-                "`true` reverts every key. Required if the prefix is empty or missing and"
-                    + " there are no bounds.",
-            example = "false")
+    @JsonDeserialize(using = BoundReader.class) @Nullable Bytes prefix,
+    @Doc.Example("config/a") @JsonDeserialize(using = BoundReader.class) @Nullable Bytes start,
+    @Doc.Example("config/n") @JsonDeserialize(using = BoundReader.class) @Nullable Bytes end,
+    @Doc(
+            "`true` reverts every key. Required if the prefix is empty or missing and there are no"
+                + " bounds.")
+        @Doc.Example("false")
         @Nullable Boolean whole,
-    @Schema(description = "The revision to go back to.", minimum = "0", example = "905")
+    @Doc("The revision to go back to.") @Doc.Example("905") @Schema(minimum = "0")
         @Nullable Long revision,
-    @Schema(
-            description = "The tag to go back to. Its prefix must have all keys of the range.",
-            example = "release-41")
+    @Doc("The tag to go back to. Its prefix must have all keys of the range.")
+        @Doc.Example("release-41")
         @Nullable String tag,
-    @Schema(
-            description =
-                "The time to go back to (RFC 3339); not before the first commit of the store.",
-            format = "date-time",
-            example = "2026-01-01T00:00:00Z")
+    @Doc("The time to go back to (RFC 3339); not before the first commit of the store.")
+        @Doc.Example("2026-01-01T00:00:00Z")
+        @Schema(format = "date-time")
         @Nullable String at,
-    @Schema(
-            description =
-                "The revision of a commit to undo, instead of `revision` and `at`. With"
-                    + " this field, the range is optional. The response is 412 if a key of that"
-                    + " commit has changed since the commit.",
-            minimum = "1",
-            example = "909")
+    @Doc(
+            "The revision of a commit to undo, instead of `revision` and `at`. With this field, the"
+                + " range is optional. The response is 412 if a key of that commit has changed"
+                + " since the commit.")
+        @Doc.Example("909")
+        @Schema(minimum = "1")
         @Nullable Long commit,
-    @Schema(
-            description =
-                "Makes the call fail with 412 if the range was written after this"
-                    + " revision. Pass the revision of a dry run, for example.",
-            minimum = "0",
-            example = "912")
+    @Doc(
+            "Makes the call fail with 412 if the range was written after this revision. Pass the"
+                + " revision of a dry run, for example.")
+        @Doc.Example("912")
+        @Schema(minimum = "0")
         @Nullable Long ifUnchangedSince,
-    @Schema(description = "Counts the writes, and changes nothing.", example = "false")
-        @Nullable Boolean dryRun,
-    @Schema(
-            description =
-                "Leaves out the keys whose earlier state is pruned or erased, and lists them as"
-                    + " `skipped`. Without it, such keys cause a 410 response.",
-            example = "false")
+    @Doc("Counts the writes, and changes nothing.") @Doc.Example("false") @Nullable Boolean dryRun,
+    @Doc(
+            "Leaves out the keys whose earlier state is pruned or erased, and lists them as"
+                + " `skipped`. Without it, such keys cause a 410 response.")
+        @Doc.Example("false")
         @Nullable Boolean skipMissing,
-    @Schema(
-            description = "Also writes the Kubernetes objects that cause `UNSAFE_REVERT`.",
-            example = "false")
+    @Doc("Also writes the Kubernetes objects that cause `UNSAFE_REVERT`.") @Doc.Example("false")
         @Nullable Boolean force) {
 
   /**

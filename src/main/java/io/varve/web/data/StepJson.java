@@ -1,7 +1,5 @@
 package io.varve.web.data;
 
-import static io.swagger.v3.oas.annotations.media.Schema.RequiredMode.REQUIRED;
-
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.StoreErrors;
 import io.varve.txn.coordination.CoordinationStep;
@@ -11,6 +9,7 @@ import io.varve.txn.coordination.ResourceName;
 import io.varve.txn.ops.Operation;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.json.Bytes;
+import io.varve.web.openapi.Doc;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -21,23 +20,13 @@ public final class StepJson {
 
   @Schema(name = "Enqueue", description = "A job to add to a queue.")
   public record Enqueue(
-      @Schema(
-              description = "The name of the queue.",
-              example = "queues/mail",
-              requiredMode = REQUIRED)
-          @Nullable String queue,
-      @Schema(description = "The value of the job.", example = "Ada", requiredMode = REQUIRED)
-          @Nullable Bytes value,
-      @Schema(
-              description = "The content type of the value.",
-              example = "text/plain",
-              maxLength = 255)
-          @Nullable String contentType,
-      @Schema(description = "How long after the commit the job becomes ready.", example = "PT5M")
+      @Doc.Required @Nullable String queue,
+      @Doc("The value of the job.") @Doc.Required @Nullable Bytes value,
+      @Doc("The content type of the value.") @Schema(maxLength = 255) @Nullable String contentType,
+      @Doc("How long after the commit the job becomes ready.") @Doc.Example("PT5M")
           @Nullable String delay,
-      @Schema(
-              description = "Adds the job as a dead letter with this error, in place of `delay`.",
-              example = "The address is unknown.")
+      @Doc("Adds the job as a dead letter with this error, in place of `delay`.")
+          @Doc.Example("The address is unknown.")
           @Nullable String deadLetter) {
 
     public Operation toOperation(String field) {
@@ -57,16 +46,7 @@ public final class StepJson {
 
   @Schema(name = "Acknowledge", description = "The claim of a job that is done.")
   public record Acknowledge(
-      @Schema(
-              description = "The name of the queue.",
-              example = "queues/mail",
-              requiredMode = REQUIRED)
-          @Nullable String queue,
-      @Schema(
-              description = "The receipt of the claim.",
-              example = "0000000000000905-000000.913",
-              requiredMode = REQUIRED)
-          @Nullable String receipt) {
+      @Doc.Required @Nullable String queue, @Doc.Required @Nullable String receipt) {
 
     public Operation toOperation(String field) {
       return new Operation.Coordinate(
@@ -77,14 +57,7 @@ public final class StepJson {
   }
 
   @Schema(name = "Fence", description = "A lock with the token of its holder.")
-  public record Fence(
-      @Schema(
-              description = "The name of the lock.",
-              example = "locks/report",
-              requiredMode = REQUIRED)
-          @Nullable String lock,
-      @Schema(description = "The fencing token.", example = "913", requiredMode = REQUIRED)
-          @Nullable Long token) {
+  public record Fence(@Doc.Required @Nullable String lock, @Doc.Required @Nullable Long token) {
 
     CoordinationStep.Fence toStep(String field) {
       return new CoordinationStep.Fence(
@@ -94,14 +67,12 @@ public final class StepJson {
 
   @Schema(name = "EnqueueResult", description = "The result of adding a job.")
   public record Enqueued(
-      @Schema(description = "The id of the job.", example = "0000000000000905-000000") String id) {}
+      @Doc("The id of the job.") @Doc.Example("0000000000000905-000000") String id) {}
 
   @Schema(name = "StepResult", description = "The result of a step on a job or a lock.")
   public record Done(
-      @Schema(
-              description =
-                  "Whether the step was taken. Only a cancel or a requeue that finds no job returns"
-                      + " false.",
-              example = "true")
+      @Doc(
+              "Whether the step was taken. Only a cancel or a requeue that finds no job returns"
+                  + " false.")
           boolean done) {}
 }

@@ -1,11 +1,8 @@
 package io.varve.web.data;
 
-import static io.swagger.v3.oas.annotations.media.Schema.RequiredMode.REQUIRED;
-
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
@@ -19,12 +16,16 @@ import io.varve.store.MvccTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.web.auth.Requires;
+import io.varve.web.http.GetJson;
+import io.varve.web.http.PostJson;
 import io.varve.web.json.Bytes;
 import io.varve.web.json.OffloadableResponse;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.ApiRequest;
 import java.time.Instant;
 import java.util.List;
@@ -33,8 +34,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.DeleteMapping;
-import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -62,19 +61,10 @@ final class TagsController {
               + " must be a writer of the prefix. The call can be repeated. The response is 412 if"
               + " the tag names another state, or exceeds the caller's share.")
   @ApiParams.Message
-  @ApiErrors({
-    ErrorCode.PRECONDITION_FAILED,
-    ErrorCode.KEY_TOO_LARGE,
-    ErrorCode.REVISION_IN_FUTURE,
-    ErrorCode.REVISION_PRUNED,
-    ErrorCode.REVISION_LOST,
-    ErrorCode.TAG_NOT_FOUND
-  })
-  @ApiResponse(responseCode = "200", description = "The tag names the state.")
-  @PostMapping(
-      path = PATH,
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiErrors({ErrorCode.PRECONDITION_FAILED, ErrorCode.KEY_TOO_LARGE, ErrorCode.TAG_NOT_FOUND})
+  @ApiErrors.AtRevision
+  @ApiResult("The tag names the state.")
+  @PostJson(PATH)
   TagJson setTag(ApiRequest request, @RequestBody SetRequest body) {
     var name = new TagName(TxnRequest.required("name", body.name()));
     KeyRange range =
@@ -124,8 +114,8 @@ final class TagsController {
       description = "Returns only the tag that a read of the range finds by this name.",
       example = "release-41")
   @ApiErrors(ErrorCode.TAG_NOT_FOUND)
-  @ApiResponse(responseCode = "200", description = "The tags.")
-  @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult("The tags.")
+  @GetJson(PATH)
   Listing listTags(ApiRequest request) {
     KeyRange range = request.query().range();
     String name = request.query().text("name");
@@ -156,7 +146,7 @@ final class TagsController {
       example = "config/")
   @ApiParams.KeyEncoding
   @ApiErrors(ErrorCode.TAG_NOT_FOUND)
-  @ApiResponse(responseCode = "200", description = "The tag that was deleted.")
+  @ApiResult("The tag that was deleted.")
   @DeleteMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
   TagJson deleteTag(ApiRequest request) {
     var name = new TagName(TxnRequest.required("name", request.query().text("name")));
@@ -174,30 +164,23 @@ final class TagsController {
           "A name for a state of a prefix: by default the newest, or else `revision`, `tag` or"
               + " `at`.")
   record SetRequest(
-      @Schema(
-              description = "A letter, and then up to 63 letters, digits, `.`, `_` and `-`.",
-              example = "release-41",
-              requiredMode = REQUIRED)
+      @Doc("A letter, and then up to 63 letters, digits, `.`, `_` and `-`.")
+          @Doc.Example("release-41")
+          @Doc.Required
           @Nullable String name,
-      @Schema(
-              description = "The keys to tag; empty for all keys.",
-              example = "config/",
-              requiredMode = REQUIRED)
-          @Nullable Bytes prefix,
-      @Schema(description = "The revision to tag.", minimum = "0", example = "905")
+      @Doc("The keys to tag; empty for all keys.") @Doc.Required @Nullable Bytes prefix,
+      @Doc("The revision to tag.") @Doc.Example("905") @Schema(minimum = "0")
           @Nullable Long revision,
-      @Schema(description = "Another tag, whose state is tagged.", example = "candidate")
-          @Nullable String tag,
-      @Schema(
-              description = "The time to tag (RFC 3339).",
-              format = "date-time",
-              example = "2026-01-01T00:00:00Z")
+      @Doc("Another tag, whose state is tagged.") @Doc.Example("candidate") @Nullable String tag,
+      @Doc("The time to tag (RFC 3339).")
+          @Doc.Example("2026-01-01T00:00:00Z")
+          @Schema(format = "date-time")
           @Nullable String at,
-      @Schema(description = "Moves the tag if it names another state.", example = "false")
+      @Doc("Moves the tag if it names another state.") @Doc.Example("false")
           @Nullable Boolean move) {}
 
   @Schema(name = "Tags", description = "Some tags.")
-  record Listing(@Schema(description = "The tags, the newest state first.") List<TagJson> tags)
+  record Listing(@Doc("The tags, the newest state first.") List<TagJson> tags)
       implements OffloadableResponse {
     @Override
     public int itemCount() {
@@ -207,23 +190,15 @@ final class TagsController {
 
   @Schema(name = "Tag", description = "The name of a state of a prefix.")
   record TagJson(
-      @Schema(description = "The name.", example = "release-41") String name,
-      @Schema(description = "The keys of the tag; omitted for all keys.", example = "config/")
-          @Nullable Bytes prefix,
-      @Schema(description = "The revision of the state.", example = "905") long revision,
-      @Schema(description = "The time when the tag was set.", example = "2026-11-24T12:00:00.123Z")
-          Instant time,
-      @Schema(
-              description = "The principal that set the tag; omitted if it had none.",
-              example = "token:deploy")
-          @Nullable String author,
-      @Schema(
-              description = "The `Varve-Message` of the tag; omitted if it had none.",
-              example = "Before the sale")
+      @Doc("The name.") @Doc.Example("release-41") String name,
+      @Doc("The keys of the tag; omitted for all keys.") @Nullable Bytes prefix,
+      @Doc("The revision of the state.") @Doc.Example("905") long revision,
+      @Doc("The time when the tag was set.") Instant time,
+      @Doc("The principal that set the tag; omitted if it had none.") @Nullable String author,
+      @Doc("The `Varve-Message` of the tag; omitted if it had none.")
+          @Doc.Example("Before the sale")
           @Nullable String message,
-      @Schema(
-              description = "True if the tag has lost keys, as by an erasure; otherwise omitted.",
-              example = "true")
+      @Doc("True if the tag has lost keys, as by an erasure; otherwise omitted.")
           @Nullable Boolean incomplete) {
     static TagJson of(Hold hold, KeyRanges shown) {
       Hold.Tag tag = Objects.requireNonNull(hold.tag());

@@ -1,10 +1,7 @@
 package io.varve.web.data;
 
-import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
-import io.varve.model.api.ErrorCode;
 import io.varve.security.access.Action;
 import io.varve.txn.WriteView;
 import io.varve.txn.ops.Condition;
@@ -20,9 +17,12 @@ import io.varve.web.data.write.WriteCommand;
 import io.varve.web.data.write.WriteExecutor;
 import io.varve.web.data.write.WriteResponse;
 import io.varve.web.http.FieldValidation;
+import io.varve.web.http.PostJson;
 import io.varve.web.limits.Upkeep;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.openapi.Idempotent;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
@@ -32,8 +32,6 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.annotation.JsonSerialize;
@@ -64,26 +62,13 @@ final class TxnController {
           "Evaluates the conditions and then runs one of two lists of operations, atomically. Reads"
               + " see the writes before them in the list. A list without writes creates no"
               + " revision.")
-  @ApiErrors({
-    ErrorCode.NOT_A_NUMBER,
-    ErrorCode.NUMBER_OUT_OF_RANGE,
-    ErrorCode.JOB_LOST,
-    ErrorCode.LOCK_LOST,
-    ErrorCode.KEY_TOO_LARGE,
-    ErrorCode.VALUE_TOO_LARGE,
-    ErrorCode.REVISION_IN_FUTURE,
-    ErrorCode.REVISION_PRUNED,
-    ErrorCode.REVISION_LOST
-  })
+  @ApiErrors.AtRevision
+  @ApiErrors.OfOperations
   @Idempotent
-  @ApiResponse(
-      responseCode = "200",
-      description = "One of the two lists has run; `succeeded` shows which list.",
-      content = @Content(schema = @Schema(implementation = TxnResponse.class)))
-  @PostMapping(
-      path = PATH,
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult(
+      value = "One of the two lists has run; `succeeded` shows which list.",
+      body = TxnResponse.class)
+  @PostJson(PATH)
   @DataCall
   void runTransaction(
       ApiRequest request, HttpServletResponse response, @RequestBody TxnRequest body)
@@ -134,22 +119,14 @@ final class TxnController {
 
   @Schema(description = "The result of a transaction.")
   record TxnResponse(
-      @Schema(
-              description = "Whether all conditions held, so that `success` has run.",
-              example = "true")
-          boolean succeeded,
-      @Schema(
-              description =
-                  "The revision of the commit, or the revision that was read if the transaction"
-                      + " wrote nothing.",
-              example = "913")
+      @Doc("Whether all conditions held, so that `success` has run.") boolean succeeded,
+      @Doc(
+              "The revision of the commit, or the revision that was read if the transaction wrote"
+                  + " nothing.")
           @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long revision,
-      @Schema(description = "The newest revision that survives a power failure.", example = "913")
-          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
-          long durableRevision,
-      @Schema(description = "The results, one per operation of the list that has run.")
-          List<ResultJson> results) {}
+      @JsonSerialize(using = RevisionPlaceholder.Writer.class) long durableRevision,
+      @Doc("The results, one per operation of the list that has run.") List<ResultJson> results) {}
 
   @io.swagger.v3.oas.annotations.Operation(
       summary = "Remove the first entries of a range",
@@ -157,14 +134,8 @@ final class TxnController {
           "Reads the first entries and deletes them in one commit, so exactly one of several"
               + " callers gets each entry. If the range is empty, no revision is created.")
   @Idempotent
-  @ApiResponse(
-      responseCode = "200",
-      description = "The removed entries.",
-      content = @Content(schema = @Schema(implementation = PopResponse.class)))
-  @PostMapping(
-      path = "/v1/pop",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult(value = "The removed entries.", body = PopResponse.class)
+  @PostJson("/v1/pop")
   @DataCall
   void popEntries(
       ApiRequest request, HttpServletResponse response, @RequestBody TxnRequest.PopJson body)
@@ -196,21 +167,12 @@ final class TxnController {
 
   @Schema(description = "The entries that a pop has removed.")
   record PopResponse(
-      @Schema(
-              description =
-                  "The revision of the commit, or the revision that was read if the range was"
-                      + " empty.",
-              example = "913")
+      @Doc("The revision of the commit, or the revision that was read if the range was empty.")
           @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long revision,
-      @Schema(description = "The newest revision that survives a power failure.", example = "913")
-          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
-          long durableRevision,
-      @Schema(description = "The removed entries, in the order of keys.") List<EntryJson> entries,
-      @Schema(
-              description = "True if the range contains more entries; otherwise omitted.",
-              example = "true")
-          @Nullable Boolean more) {
+      @JsonSerialize(using = RevisionPlaceholder.Writer.class) long durableRevision,
+      @Doc("The removed entries, in the order of keys.") List<EntryJson> entries,
+      @Nullable Boolean more) {
     static PopResponse of(OperationResult.Popped popped, long revision, long durable) {
       ResultJson.PopResult result = ResultJson.PopResult.of(popped, revision);
       return new PopResponse(revision, durable, result.entries(), result.more());

@@ -1,7 +1,5 @@
 package io.varve.web.data;
 
-import static io.swagger.v3.oas.annotations.media.Schema.RequiredMode.REQUIRED;
-
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -15,6 +13,7 @@ import io.varve.web.http.ExpiryParser;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.json.Bytes;
 import io.varve.web.limits.WebLimits;
+import io.varve.web.openapi.Doc;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,18 +25,16 @@ import tools.jackson.databind.annotation.JsonDeserialize;
 /** A transaction in one request, as clients write it. Fields that are left out are null. */
 @Schema(description = "A transaction in one request: conditions, and two lists of operations.")
 public record TxnRequest(
-    @Schema(description = "The conditions. An empty or missing list always holds.")
+    @Doc("The conditions. An empty or missing list always holds.")
         @Nullable List<@Nullable CompareJson> compare,
-    @Schema(description = "The operations to run, in order, if all conditions hold.")
+    @Doc("The operations to run, in order, if all conditions hold.")
         @Nullable List<@Nullable OperationJson> success,
-    @Schema(description = "The operations to run, in order, if a condition does not hold.")
+    @Doc("The operations to run, in order, if a condition does not hold.")
         @Nullable List<@Nullable OperationJson> failure,
-    @Schema(
-            description =
-                "A label for the transaction. Other clients see the label when they"
-                    + " conflict with this transaction.",
-            example = "billing",
-            maxLength = 128)
+    @Doc(
+            "A label for the transaction. Other clients see the label when they conflict with this"
+                + " transaction.")
+        @Schema(maxLength = 128)
         @Nullable String label) {
   @Schema(
       name = "Compare",
@@ -47,32 +44,21 @@ public record TxnRequest(
       minProperties = 1,
       maxProperties = 2)
   record CompareJson(
-      @Schema(description = "The key.", example = "users/42") @Nullable Bytes key,
-      @Schema(
-              description = "Holds if the key exists (`true`) or does not exist (`false`).",
-              example = "true")
+      @Nullable Bytes key,
+      @Doc("Holds if the key exists (`true`) or does not exist (`false`).")
           @Nullable Boolean exists,
-      @Schema(
-              description =
-                  "Compares the revision that wrote the key; 0 if the key does not exist.")
+      @Doc("Compares the revision that wrote the key; 0 if the key does not exist.")
           @Nullable NumberComparison revision,
-      @Schema(description = "Compares the value of the key as bytes, so `9` is above `100`.")
+      @Doc("Compares the value of the key as bytes, so `9` is above `100`.")
           @Nullable ValueComparison value,
-      @Schema(
-              description =
-                  "Compares the value of the key as a decimal integer; 0 if the key does not"
-                      + " exist.")
+      @Doc("Compares the value of the key as a decimal integer; 0 if the key does not exist.")
           @Nullable NumberComparison number,
-      @Schema(description = "The range of keys that the condition concerns.")
-          @Nullable RangeJson range,
-      @Schema(description = "Compares the number of keys in the range.")
-          @Nullable NumberComparison count,
-      @Schema(
-              description = "Holds if no key in the range was put or deleted after this revision.",
-              example = "905")
+      @Doc("The range of keys that the condition concerns.") @Nullable RangeJson range,
+      @Doc("Compares the number of keys in the range.") @Nullable NumberComparison count,
+      @Doc("Holds if no key in the range was put or deleted after this revision.")
+          @Doc.Example("905")
           @Nullable Long unchangedSince,
-      @Schema(description = "Holds if the lock is held with this token.")
-          StepJson.@Nullable Fence fence) {
+      @Doc("Holds if the lock is held with this token.") StepJson.@Nullable Fence fence) {
     Condition toCondition(String field) {
       if (fence != null) {
         requireNone(
@@ -129,12 +115,12 @@ public record TxnRequest(
       minProperties = 1,
       maxProperties = 1)
   record NumberComparison(
-      @Schema(description = "The number is equal to this.", example = "905") @Nullable Long eq,
-      @Schema(description = "The number is not equal to this.", example = "905") @Nullable Long ne,
-      @Schema(description = "The number is less than this.", example = "905") @Nullable Long lt,
-      @Schema(description = "The number is at most this.", example = "905") @Nullable Long le,
-      @Schema(description = "The number is greater than this.", example = "905") @Nullable Long gt,
-      @Schema(description = "The number is at least this.", example = "905") @Nullable Long ge) {
+      @Doc("The number is equal to this.") @Doc.Example("905") @Nullable Long eq,
+      @Doc("The number is not equal to this.") @Doc.Example("905") @Nullable Long ne,
+      @Doc("The number is less than this.") @Doc.Example("905") @Nullable Long lt,
+      @Doc("The number is at most this.") @Doc.Example("905") @Nullable Long le,
+      @Doc("The number is greater than this.") @Doc.Example("905") @Nullable Long gt,
+      @Doc("The number is at least this.") @Doc.Example("905") @Nullable Long ge) {
     private Operand<Long> operand(String field) {
       return Operand.only(field, eq, ne, lt, le, gt, ge);
     }
@@ -164,12 +150,12 @@ public record TxnRequest(
       minProperties = 1,
       maxProperties = 1)
   record ValueComparison(
-      @Schema(description = "The value is equal to this.", example = "Ada") @Nullable Bytes eq,
-      @Schema(description = "The value is not equal to this.", example = "Ada") @Nullable Bytes ne,
-      @Schema(description = "The value is less than this.", example = "Ada") @Nullable Bytes lt,
-      @Schema(description = "The value is at most this.", example = "Ada") @Nullable Bytes le,
-      @Schema(description = "The value is greater than this.", example = "Ada") @Nullable Bytes gt,
-      @Schema(description = "The value is at least this.", example = "Ada") @Nullable Bytes ge) {
+      @Doc("The value is equal to this.") @Doc.Example("Ada") @Nullable Bytes eq,
+      @Doc("The value is not equal to this.") @Doc.Example("Ada") @Nullable Bytes ne,
+      @Doc("The value is less than this.") @Doc.Example("Ada") @Nullable Bytes lt,
+      @Doc("The value is at most this.") @Doc.Example("Ada") @Nullable Bytes le,
+      @Doc("The value is greater than this.") @Doc.Example("Ada") @Nullable Bytes gt,
+      @Doc("The value is at least this.") @Doc.Example("Ada") @Nullable Bytes ge) {
     Condition toCondition(String field, Key key) {
       Operand<Bytes> operand = Operand.only(field, eq, ne, lt, le, gt, ge);
       return new Condition.OfValue(key, operand.comparison(), operand.value().toValue(null));
@@ -212,24 +198,20 @@ public record TxnRequest(
       minProperties = 1,
       maxProperties = 1)
   public record OperationJson(
-      @Schema(description = "Read a key.") @Nullable KeyJson get,
-      @Schema(description = "Write a key.") @Nullable PutJson put,
-      @Schema(description = "Delete a key.") @Nullable KeyJson delete,
-      @Schema(description = "Read a range.") @Nullable ScanJson scan,
-      @Schema(
-              description =
-                  "Add to a decimal integer in UTF-8. A key that does not exist counts as 0.")
+      @Doc("Read a key.") @Nullable KeyJson get,
+      @Doc("Write a key.") @Nullable PutJson put,
+      @Doc("Delete a key.") @Nullable KeyJson delete,
+      @Doc("Read a range.") @Nullable ScanJson scan,
+      @Doc("Add to a decimal integer in UTF-8. A key that does not exist counts as 0.")
           @Nullable AddJson add,
-      @Schema(description = "Count the keys of a range.") @Nullable RangeJson count,
-      @Schema(description = "Read the first entries of a range and delete them.")
-          @Nullable PopJson pop,
-      @Schema(description = "Delete all keys of a range.") @Nullable DeleteRangeJson deleteRange,
-      @Schema(description = "Change the expiry of a key.") @Nullable TouchJson touch,
-      @Schema(description = "Add a job to a queue.") StepJson.@Nullable Enqueue enqueue,
-      @Schema(description = "Remove a claimed job. If the claim has ended, nothing commits.")
+      @Doc("Count the keys of a range.") @Nullable RangeJson count,
+      @Doc("Read the first entries of a range and delete them.") @Nullable PopJson pop,
+      @Doc("Delete all keys of a range.") @Nullable DeleteRangeJson deleteRange,
+      @Doc("Change the expiry of a key.") @Nullable TouchJson touch,
+      @Doc("Add a job to a queue.") StepJson.@Nullable Enqueue enqueue,
+      @Doc("Remove a claimed job. If the claim has ended, nothing commits.")
           StepJson.@Nullable Acknowledge acknowledge,
-      @Schema(description = "Commit only while a lock is held with this token.")
-          StepJson.@Nullable Fence fence) {
+      @Doc("Commit only while a lock is held with this token.") StepJson.@Nullable Fence fence) {
     /** Converts a list of operations, which may be missing. Errors call the list {@code name}. */
     public static List<Operation> toOperations(
         String name,
@@ -296,30 +278,17 @@ public record TxnRequest(
   }
 
   @Schema(name = "KeyOperand", description = "The key of a get or a delete.")
-  public record KeyJson(
-      @Schema(description = "The key.", example = "users/42", requiredMode = REQUIRED)
-          @Nullable Bytes key) {}
+  public record KeyJson(@Doc.Required @Nullable Bytes key) {}
 
   @Schema(name = "Put", description = "A write of one key.")
   public record PutJson(
-      @Schema(description = "The key.", example = "users/42", requiredMode = REQUIRED)
-          @Nullable PutKeyJson key,
-      @Schema(description = "The value.", example = "Ada", requiredMode = REQUIRED)
-          @Nullable Bytes value,
-      @Schema(
-              description = "The content type of the value.",
-              example = "text/plain",
-              maxLength = 255)
-          @Nullable String contentType,
-      @Schema(
-              description =
-                  "How long the store keeps the key. By default, the key does not expire.",
-              example = "PT30M")
+      @Doc.Required @Nullable PutKeyJson key,
+      @Doc.Required @Nullable Bytes value,
+      @Doc("The content type of the value.") @Schema(maxLength = 255) @Nullable String contentType,
+      @Doc("How long the store keeps the key. By default, the key does not expire.")
+          @Doc.Example("PT30M")
           @Nullable String ttl,
-      @Schema(
-              description = "The time when the key expires, in place of `ttl`.",
-              format = "date-time",
-              example = "2030-01-01T00:00:00Z")
+      @Doc("The time when the key expires, in place of `ttl`.") @Schema(format = "date-time")
           @Nullable String expiresAt) {
     public Operation toOperation(String field, InstantSource clock) {
 
@@ -340,14 +309,10 @@ public record TxnRequest(
           "A new expiry for a key; its value stays. Without `ttl` and `expiresAt` the key no longer"
               + " expires.")
   record TouchJson(
-      @Schema(description = "The key.", example = "sessions/42", requiredMode = REQUIRED)
-          @Nullable Bytes key,
-      @Schema(description = "How long the store keeps the key from now on.", example = "PT30M")
+      @Doc.Example("sessions/42") @Doc.Required @Nullable Bytes key,
+      @Doc("How long the store keeps the key from now on.") @Doc.Example("PT30M")
           @Nullable String ttl,
-      @Schema(
-              description = "The time when the key expires, in place of `ttl`.",
-              format = "date-time",
-              example = "2030-01-01T00:00:00Z")
+      @Doc("The time when the key expires, in place of `ttl`.") @Schema(format = "date-time")
           @Nullable String expiresAt) {
     Operation.Touch toOperation(String field, InstantSource clock) {
       return new Operation.Touch(keyOf(field, key), ExpiryParser.of(field, ttl, expiresAt, clock));
@@ -359,20 +324,14 @@ public record TxnRequest(
       description =
           "A scan of a range: a `prefix`, or `start` and `end`. Without any of them, all keys.")
   record ScanJson(
-      @Schema(
-              description = "Only keys that begin with this prefix; empty for all keys.",
-              example = "users/")
+      @Doc("Only keys that begin with this prefix; empty for all keys.") @Doc.Example("users/")
           @Nullable Bytes prefix,
-      @Schema(description = "The first key of the range, inclusive.", example = "users/10")
-          @Nullable Bytes start,
-      @Schema(description = "The end of the range, exclusive.", example = "users/20")
-          @Nullable Bytes end,
-      @Schema(description = "The maximum number of entries.", example = "100", minimum = "1")
+      @Nullable Bytes start,
+      @Nullable Bytes end,
+      @Doc("The maximum number of entries.") @Doc.Example("100") @Schema(minimum = "1")
           @Nullable Integer limit,
-      @Schema(description = "Reads from the last key to the first.", example = "false")
-          @Nullable Boolean reverse,
-      @Schema(description = "Omits values and content types.", example = "false")
-          @Nullable Boolean keysOnly) {
+      @Doc("Reads from the last key to the first.") @Doc.Example("false") @Nullable Boolean reverse,
+      @Doc("Omits values and content types.") @Doc.Example("false") @Nullable Boolean keysOnly) {
     Operation toOperation(String field, WebLimits limits) {
       int entries = limit == null ? limits.pageEntriesDefault() : limit;
       requireLimit(field, entries, limits);
@@ -395,24 +354,17 @@ public record TxnRequest(
       name = "Pop",
       description = "A pop: it reads the first entries of a range and deletes them.")
   record PopJson(
-      @Schema(description = "Only keys that begin with this prefix.", example = "jobs/")
-          @JsonDeserialize(using = DeleteRangeJson.BoundReader.class)
+      @Doc.Example("jobs/") @JsonDeserialize(using = DeleteRangeJson.BoundReader.class)
           @Nullable Bytes prefix,
-      @Schema(description = "The first key of the range, inclusive.", example = "jobs/10")
-          @JsonDeserialize(using = DeleteRangeJson.BoundReader.class)
+      @Doc.Example("jobs/10") @JsonDeserialize(using = DeleteRangeJson.BoundReader.class)
           @Nullable Bytes start,
-      @Schema(description = "The end of the range, exclusive.", example = "jobs/20")
-          @JsonDeserialize(using = DeleteRangeJson.BoundReader.class)
+      @Doc.Example("jobs/20") @JsonDeserialize(using = DeleteRangeJson.BoundReader.class)
           @Nullable Bytes end,
-      @Schema(
-              description = "`true` pops from all keys. Use it in place of the other bounds.",
-              example = "false")
+      @Doc("`true` pops from all keys. Use it in place of the other bounds.") @Doc.Example("false")
           @Nullable Boolean all,
-      @Schema(
-              description = "The maximum number of entries.",
-              example = "1",
-              minimum = "1",
-              defaultValue = "1")
+      @Doc("The maximum number of entries.")
+          @Doc.Example("1")
+          @Schema(minimum = "1", defaultValue = "1")
           @Nullable Integer limit) {
     Operation.Pop toOperation(String field, WebLimits limits) {
       int entries = limit == null ? 1 : limit;
@@ -424,27 +376,17 @@ public record TxnRequest(
 
   @Schema(name = "Add", description = "An addition to the integer in a key.")
   record AddJson(
-      @Schema(description = "The key.", example = "counters/visits", requiredMode = REQUIRED)
-          @Nullable Bytes key,
-      @Schema(
-              description =
-                  "The number to add, which may be negative. Set either this or `deltaText`.",
-              example = "1")
+      @Doc.Example("counters/visits") @Doc.Required @Nullable Bytes key,
+      @Doc("The number to add, which may be negative. Set either this or `deltaText`.")
+          @Doc.Example("1")
           @Nullable Long delta,
-      @Schema(
-              description =
-                  "The number to add as text, for clients whose numbers are not exact beyond 2^53 -"
-                      + " 1.",
-              pattern = AddJson.NUMBER,
-              example = "1")
+      @Doc("The number to add as text, for clients whose numbers are not exact beyond 2^53 - 1.")
+          @Doc.Example("1")
+          @Schema(pattern = AddJson.NUMBER)
           @Nullable String deltaText,
-      @Schema(
-              description = "The lowest sum that is allowed. Below it, the request fails.",
-              example = "0")
+      @Doc("The lowest sum that is allowed. Below it, the request fails.") @Doc.Example("0")
           @Nullable Long min,
-      @Schema(
-              description = "The highest sum that is allowed. Above it, the request fails.",
-              example = "100")
+      @Doc("The highest sum that is allowed. Above it, the request fails.") @Doc.Example("100")
           @Nullable Long max) {
     private static final String NUMBER = "^-?[0-9]{1,19}$";
 

@@ -10,6 +10,8 @@ import io.varve.model.api.ErrorCode;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.web.auth.Requires;
+import io.varve.web.http.GetJson;
+import io.varve.web.http.PostJson;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.input.BodySizeLimit;
 import io.varve.web.json.Bytes;
@@ -25,9 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
-import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Lists the chain of this service, and serves its JSON-RPC. */
@@ -62,7 +62,7 @@ final class EvmController {
   }
 
   @Requires(Requires.Permission.AUTHENTICATED)
-  @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  @GetJson(PATH)
   Chains listChains(ApiRequest request) {
     boolean mayRead = request.caller().principal().allows(Action.READ, keys);
     return new Chains(mayRead ? List.of(ChainJson.of(settings)) : List.of());
@@ -71,10 +71,7 @@ final class EvmController {
   @Requires(Requires.Permission.PER_OPERATION)
   @RequestBody(description = "A call of JSON-RPC, or a batch of them.")
   @ServedBy(forwarding = ServedBy.Forwarding.SEPARATE)
-  @PostMapping(
-      path = PATH + "/{chain}",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @PostJson(PATH + "/{chain}")
   @DataCall
   void call(ApiRequest request, HttpServletResponse response, @PathVariable String chain)
       throws IOException {

@@ -19,7 +19,6 @@ public final class ApiParams {
   @Parameter(
       name = "id",
       in = ParameterIn.PATH,
-      required = true,
       description = "The id from the response of `POST /v1/transactions`.",
       example = "0b6d1c5e7f20a4d3863f2a9c01d4e5b6")
   @ApiErrors(ErrorCode.TRANSACTION_NOT_FOUND)
@@ -40,7 +39,6 @@ public final class ApiParams {
   @Parameter(
       name = "id",
       in = ParameterIn.PATH,
-      required = true,
       description = "The id from the response of `POST /v1/admin/holds`.",
       example = "3f2a9c01d4e5b678")
   @ApiErrors(ErrorCode.HOLD_NOT_FOUND)
@@ -72,7 +70,6 @@ public final class ApiParams {
   @Parameter(
       name = "id",
       in = ParameterIn.PATH,
-      required = true,
       description = "The id from the response of `POST /v1/admin/checkpoints`.",
       example = "20261124T104500Z-r913")
   @ApiErrors(ErrorCode.CHECKPOINT_NOT_FOUND)
@@ -195,13 +192,8 @@ public final class ApiParams {
               + " own writes on every node.",
       schema = @Schema(type = "integer", format = "int64", minimum = "0"),
       example = "905")
-  @ApiErrors({
-    ErrorCode.REVISION_IN_FUTURE,
-    ErrorCode.REVISION_PRUNED,
-    ErrorCode.REVISION_LOST,
-    ErrorCode.TAG_NOT_FOUND,
-    ErrorCode.RANGE_NOT_WHOLE
-  })
+  @ApiErrors({ErrorCode.TAG_NOT_FOUND, ErrorCode.RANGE_NOT_WHOLE})
+  @ApiErrors.AtRevision
   @Target(ElementType.METHOD)
   @Retention(RetentionPolicy.RUNTIME)
   public @interface ReadPoint {}

@@ -11,6 +11,7 @@ import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,8 @@ final class RecordSchemas implements ModelConverter {
     boolean writesNull =
         type.isAnnotationPresent(JsonInclude.class)
             && type.getAnnotation(JsonInclude.class).value() == JsonInclude.Include.ALWAYS;
-    Set<String> required = new TreeSet<>();
+    Set<String> required =
+        new TreeSet<>(Objects.requireNonNullElse(model.getRequired(), List.of()));
     for (RecordComponent component : type.getRecordComponents()) {
       // List the properties in the order of their declaration.
       Schema<?> property = model.getProperties().remove(component.getName());
@@ -74,6 +76,11 @@ final class RecordSchemas implements ModelConverter {
   }
 
   private static Schema<?> describe(Schema<?> property, RecordComponent component) {
+    var declared =
+        component.getAccessor().getAnnotation(io.swagger.v3.oas.annotations.media.Schema.class);
+    if (declared != null && !declared.description().isEmpty()) {
+      return property; // a layer below this package has no @Doc
+    }
     String description = CommonFields.description(component);
     if (description != null) {
       property.setDescription(description);

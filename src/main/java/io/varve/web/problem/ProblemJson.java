@@ -6,6 +6,7 @@ import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.txn.conflict.Conflict;
 import io.varve.web.http.HttpStatuses;
+import io.varve.web.openapi.Doc;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.util.HashMap;
@@ -37,131 +38,92 @@ import org.springframework.util.ClassUtils;
   "conflicts"
 })
 public record ProblemJson(
-    @Schema(
-            description = "The kind of problem as a URN, which cannot be fetched.",
-            format = "uri",
-            example = "urn:varve:problem:revision-pruned")
+    @Doc("The kind of problem as a URN, which cannot be fetched.")
+        @Doc.Example("urn:varve:problem:revision-pruned")
+        @Schema(format = "uri")
         String type,
-    @Schema(
-            description = "The title, which is the same for every problem with this code.",
-            example = "Revision is pruned")
+    @Doc("The title, which is the same for every problem with this code.")
+        @Doc.Example("Revision is pruned")
         String title,
-    @Schema(description = "The HTTP status.", example = "410") int status,
-    @Schema(
-            description = "The stable code of the problem, for programs.",
-            example = "REVISION_PRUNED")
+    @Doc("The HTTP status.") @Doc.Example("410") int status,
+    @Doc("The stable code of the problem, for programs.") @Doc.Example("REVISION_PRUNED")
         ErrorCode code,
-    @Schema(
-            description = "What happened and what to do, for humans.",
-            example = "Revision 3 is pruned; the oldest that can be read is 905.")
+    @Doc("What happened and what to do, for humans.")
+        @Doc.Example("Revision 3 is pruned; the oldest that can be read is 905.")
         String detail,
-    @Schema(
-            description = "The path of the request.",
-            format = "uri-reference",
-            example = "/v1/kv/users/42")
+    @Doc("The path of the request.")
+        @Doc.Example("/v1/kv/users/42")
+        @Schema(format = "uri-reference")
         String instance,
-    @Schema(description = "Whether the same request may succeed later.", example = "false")
-        boolean retryable,
-    @Schema(description = "The invalid header, parameter or field of the body.", example = "limit")
+    @Doc("Whether the same request may succeed later.") @Doc.Example("false") boolean retryable,
+    @Doc("The invalid header, parameter or field of the body.") @Doc.Example("limit")
         @Nullable String field,
-    @Schema(
-            description = "The action that the caller may not perform.",
-            allowableValues = {"read", "write", "operate", "administer", "observe"},
-            example = "write")
+    @Doc("The action that the caller may not perform.")
+        @Doc.Example("write")
+        @Schema(allowableValues = {"read", "write", "operate", "administer", "observe"})
         @Nullable String action,
-    @Schema(description = "The path that accepts every key.", example = "/v1/kv-b64/{key}")
+    @Doc("The path that accepts every key.") @Doc.Example("/v1/kv-b64/{key}")
         @Nullable String useInstead,
-    @Schema(description = "The revision that was read.", example = "913") @Nullable Long revision,
-    @Schema(description = "The revision that was requested.", example = "3")
-        @Nullable Long requested,
-    @Schema(description = "The newest revision.", example = "913") @Nullable Long current,
-    @Schema(description = "The oldest revision that can be read.", example = "905")
-        @Nullable Long oldestRevision,
-    @Schema(
-            description = "The oldest time that can be read, if a time was requested.",
-            format = "date-time",
-            example = "2026-01-01T00:00:00Z")
+    @Doc("The revision that was read.") @Nullable Long revision,
+    @Doc("The revision that was requested.") @Doc.Example("3") @Nullable Long requested,
+    @Doc("The newest revision.") @Nullable Long current,
+    @Doc("The oldest revision that can be read.") @Doc.Example("905") @Nullable Long oldestRevision,
+    @Doc("The oldest time that can be read, if a time was requested.")
+        @Doc.Example("2026-01-01T00:00:00Z")
+        @Schema(format = "date-time")
         @Nullable String oldestTime,
-    @Schema(
-            description =
-                "The last revision before the range that was lost in a crash or undone by"
-                    + " a restore.",
-            example = "905")
+    @Doc("The last revision before the range that was lost in a crash or undone by a restore.")
+        @Doc.Example("905")
         @Nullable Long lostAbove,
-    @Schema(
-            description =
-                "The last revision of the range that was lost in a crash or undone by a"
-                    + " restore.",
-            example = "913")
+    @Doc("The last revision of the range that was lost in a crash or undone by a restore.")
         @Nullable Long lostUpTo,
-    @Schema(description = "The key that the problem concerns, for humans.", example = "users/42")
-        @Nullable String key,
-    @Schema(
-            description = "The revision of the current entry; omitted if there is none.",
-            example = "913")
+    @Doc("The key that the problem concerns, for humans.") @Nullable String key,
+    @Doc("The revision of the current entry; omitted if there is none.")
         @Nullable Long currentRevision,
-    @Schema(
-            description = "The id of the open store; only for a restore.",
-            example = "3f2a9c01d4e5b678")
+    @Doc("The id of the open store; only for a restore.") @Doc.Example("3f2a9c01d4e5b678")
         @Nullable String currentStoreId,
-    @Schema(description = "The limit that was reached.", example = "4096") @Nullable Long limit,
-    @Schema(description = "The actual number or size.", example = "5000") @Nullable Long actual,
-    @Schema(
-            description = "The free space on the disk of the store, in bytes.",
-            example = "734003200")
+    @Doc("The limit that was reached.") @Doc.Example("4096") @Nullable Long limit,
+    @Doc("The actual number or size.") @Doc.Example("5000") @Nullable Long actual,
+    @Doc("The free space on the disk of the store, in bytes.") @Doc.Example("734003200")
         @Nullable Long freeBytes,
-    @Schema(
-            description =
-                "The size of the data that is still to be written to the disk of the"
-                    + " store, in bytes.",
-            example = "52428800")
+    @Doc("The size of the data that is still to be written to the disk of the store, in bytes.")
+        @Doc.Example("52428800")
         @Nullable Long pendingBytes,
-    @Schema(description = "The number of files at level 0 of the storage engine.", example = "256")
+    @Doc("The number of files at level 0 of the storage engine.") @Doc.Example("256")
         @Nullable Long level0Files,
-    @Schema(
-            description = "The number of bytes that the storage engine has to compact.",
-            example = "68719476736")
+    @Doc("The number of bytes that the storage engine has to compact.") @Doc.Example("68719476736")
         @Nullable Long compactionBytes,
-    @Schema(
-            description = "How long the transaction could stay open, in milliseconds.",
-            example = "10000")
+    @Doc("How long the transaction could stay open, in milliseconds.") @Doc.Example("10000")
         @Nullable Long timeoutMs,
-    @Schema(description = "The state in which the transaction has ended.", example = "COMMITTED")
+    @Doc("The state in which the transaction has ended.") @Doc.Example("COMMITTED")
         @Nullable String state,
-    @Schema(description = "The number of the invalid line in a bulk load.", example = "25001")
+    @Doc("The number of the invalid line in a bulk load.") @Doc.Example("25001")
         @Nullable Long line,
-    @Schema(description = "The number of idempotency records.", example = "5000000")
+    @Doc("The number of idempotency records.") @Doc.Example("5000000")
         @Nullable Long idempotencyRecords,
-    @Schema(description = "The size of the idempotency records, in bytes.", example = "1073741824")
+    @Doc("The size of the idempotency records, in bytes.") @Doc.Example("1073741824")
         @Nullable Long idempotencyBytes,
-    @Schema(
-            description = "How long to wait before the next attempt, in milliseconds.",
-            example = "1000")
+    @Doc("How long to wait before the next attempt, in milliseconds.") @Doc.Example("1000")
         @Nullable Long retryAfterMs,
     // For client libraries; see docs/reference/client-protocol.md.
     @Schema(hidden = true) @Nullable Long storeAgeMs,
-    @Schema(description = "The job that is running.", example = "flush") @Nullable String job,
-    @Schema(description = "The mirror that owns the range.", example = "settings")
-        @Nullable String mirror,
-    @Schema(description = "The checkpoint that is corrupt.", example = "20261124T104500Z-r913")
+    @Doc("The job that is running.") @Doc.Example("flush") @Nullable String job,
+    @Doc("The mirror that owns the range.") @Doc.Example("settings") @Nullable String mirror,
+    @Doc("The checkpoint that is corrupt.") @Doc.Example("20261124T104500Z-r913")
         @Nullable String checkpoint,
-    @Schema(description = "The writes that conflict with the transaction.")
-        @Nullable List<ConflictJson> conflicts,
-    @Schema(description = "How many times the server ran the request.", example = "16")
+    @Doc("The writes that conflict with the transaction.") @Nullable List<ConflictJson> conflicts,
+    @Doc("How many times the server ran the request.") @Doc.Example("16")
         @Nullable Integer attempts,
-    @Schema(
-            description =
-                "`unknown` if the write may or may not be stored. Read the key before you"
-                    + " retry the write.",
-            allowableValues = "unknown",
-            example = "unknown")
+    @Doc(
+            "`unknown` if the write may or may not be stored. Read the key before you retry the"
+                + " write.")
+        @Doc.Example("unknown")
+        @Schema(allowableValues = "unknown")
         @Nullable String outcome,
-    @Schema(description = "The operation of the store that failed.", example = "append to the log")
+    @Doc("The operation of the store that failed.") @Doc.Example("append to the log")
         @Nullable String operation,
-    @Schema(
-            description =
-                "The trace id with which you can find the failure in the log of the server.",
-            example = "9b1c5e7f20a4d386")
+    @Doc("The trace id with which you can find the failure in the log of the server.")
+        @Doc.Example("9b1c5e7f20a4d386")
         @Nullable String traceId) {
   private static final List<RecordComponent> MEMBERS =
       List.of(ProblemJson.class.getRecordComponents());

@@ -7,35 +7,28 @@ import io.varve.model.KeyRanges;
 import io.varve.model.StoreErrors;
 import io.varve.web.data.TxnRequest;
 import io.varve.web.http.FieldValidation;
+import io.varve.web.openapi.Doc;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 @Schema(name = "Report", description = "What an instance says about its configuration.")
 record ReportJson(
-    @Schema(
-            description = "A name of up to 128 characters that is unique for the caller.",
-            example = "accounts@pod-1")
+    @Doc("A name of up to 128 characters that is unique for the caller.")
+        @Doc.Example("accounts@pod-1")
         String instance,
-    @Schema(
-            description =
-                "The prefixes that the instance follows: at most 32, with 2,048 characters"
-                    + " together.",
-            example = "[\"config/accounts/\"]")
+    @Doc("The prefixes that the instance follows: at most 32, with 2,048 characters together.")
+        @Doc.Example("[\"config/accounts/\"]")
         List<String> prefixes,
-    @Schema(description = "What the instance has done with `revision`.", example = "REJECTED")
-        State state,
-    @Schema(
-            description = "The newest revision at which the instance has examined the prefixes.",
-            minimum = "0",
-            example = "57")
+    @Doc("What the instance has done with `revision`.") @Doc.Example("REJECTED") State state,
+    @Doc("The newest revision at which the instance has examined the prefixes.")
+        @Doc.Example("57")
+        @Schema(minimum = "0")
         Long revision,
-    @Schema(description = "The revision on which the instance runs.", minimum = "0", example = "56")
+    @Doc("The revision on which the instance runs.") @Doc.Example("56") @Schema(minimum = "0")
         @Nullable Long appliedRevision,
-    @Schema(
-            description =
-                "One line of up to 256 characters, without any value or text of an exception.",
-            example = "accounts.max-amount must be positive.")
+    @Doc("One line of up to 256 characters, without any value or text of an exception.")
+        @Doc.Example("accounts.max-amount must be positive.")
         @Nullable String reason) {
   private static final int MAX_INSTANCE_LENGTH = 128;
   private static final int MAX_REASON_LENGTH = 256;

@@ -2,7 +2,6 @@ package io.varve.web.reports;
 
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
@@ -11,7 +10,10 @@ import io.varve.model.capacity.HeapShare;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.web.auth.Requires;
+import io.varve.web.http.GetJson;
 import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
 import java.util.Comparator;
@@ -19,7 +21,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.ResponseStatus;
@@ -45,7 +46,7 @@ final class ReportsController {
           "Replaces the last report of the instance. Send a report after each change, and every 5"
               + " s; it expires after 30 s. A report makes no commit, and needs only the right to"
               + " read its prefixes.")
-  @ApiResponse(responseCode = "204", description = "The report was taken.")
+  @ApiResult("The report was taken.")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   @PostMapping(path = PATH, consumes = MediaType.APPLICATION_JSON_VALUE)
   void sendReport(ApiRequest request, @RequestBody ReportJson body) {
@@ -67,8 +68,8 @@ final class ReportsController {
               + " read. Any reader can send a report, so trust a report only as far as its"
               + " `caller`.")
   @ApiParams.Range
-  @ApiResponse(responseCode = "200", description = "The reports.")
-  @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult("The reports.")
+  @GetJson(PATH)
   ReportsResponse listReports(ApiRequest request) {
     KeyRange range = request.query().range();
     request.caller().requireSome(Action.READ, range);
@@ -94,26 +95,20 @@ final class ReportsController {
 
   @Schema(name = "Reports", description = "The reports that have not expired.")
   record ReportsResponse(
-      @Schema(description = "The reports, sorted by caller and instance.")
-          List<ReceivedJson> reports,
-      @Schema(
-              description =
-                  "False for the first 10 s in which a node collects reports, as after a change of"
-                      + " the leader. Reports may be missing then.",
-              example = "true")
+      @Doc("The reports, sorted by caller and instance.") List<ReceivedJson> reports,
+      @Doc(
+              "False for the first 10 s in which a node collects reports, as after a change of the"
+                  + " leader. Reports may be missing then.")
           boolean complete) {}
 
   @Schema(name = "ReceivedReport", description = "A report and its sender.")
   record ReceivedJson(
-      @Schema(
-              description = "The author of the authenticated caller that has sent the report.",
-              example = "token:accounts")
+      @Doc("The author of the authenticated caller that has sent the report.")
+          @Doc.Example("token:accounts")
           String caller,
-      @Schema(description = "The time since the report arrived, in milliseconds.", example = "1200")
-          long ageMs,
-      @Schema(
-              description =
-                  "The report, without the prefixes that you may not read. It has its `reason` only"
-                      + " if you may read all keys of its prefixes.")
+      @Doc("The time since the report arrived, in milliseconds.") @Doc.Example("1200") long ageMs,
+      @Doc(
+              "The report, without the prefixes that you may not read. It has its `reason` only if"
+                  + " you may read all keys of its prefixes.")
           ReportJson report) {}
 }

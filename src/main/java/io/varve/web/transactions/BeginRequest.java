@@ -10,43 +10,31 @@ import io.varve.txn.options.TransactionOptions;
 import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.json.Bytes;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.Caller;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 @Schema(description = "The options of a transaction. The settings supply the defaults.")
 record BeginRequest(
-    @Schema(description = "The isolation level.", example = "SERIALIZABLE")
-        @Nullable Isolation isolation,
-    @Schema(description = "Whether the transaction only reads.", example = "false")
-        @Nullable Boolean readOnly,
-    @Schema(
-            description = "How long the transaction may stay open, as an ISO 8601 duration.",
-            example = "PT10S")
+    @Doc("The isolation level.") @Doc.Example("SERIALIZABLE") @Nullable Isolation isolation,
+    @Doc("Whether the transaction only reads.") @Doc.Example("false") @Nullable Boolean readOnly,
+    @Doc("How long the transaction may stay open, as an ISO 8601 duration.") @Doc.Example("PT10S")
         @Nullable String timeout,
-    @Schema(
-            description =
-                "A label for the transaction. Other clients see the label when they"
-                    + " conflict with this transaction.",
-            example = "billing",
-            maxLength = FieldValidation.MAX_LABEL_LENGTH)
+    @Doc(
+            "A label for the transaction. Other clients see the label when they conflict with this"
+                + " transaction.")
+        @Schema(maxLength = FieldValidation.MAX_LABEL_LENGTH)
         @Nullable String label,
-    @Schema(
-            description =
-                "The revision to read, for a transaction that only reads. The default is the"
-                    + " newest.",
-            example = "905")
+    @Doc("The revision to read, for a transaction that only reads. The default is the newest.")
+        @Doc.Example("905")
         @Nullable Long revision,
-    @Schema(description = "The tag to read, instead of `revision`.", example = "release-41")
-        @Nullable String tag,
-    @Schema(
-            description = "The prefix for which `tag` is looked up; by default, all keys.",
-            example = "config/")
+    @Doc("The tag to read, instead of `revision`.") @Doc.Example("release-41") @Nullable String tag,
+    @Doc("The prefix for which `tag` is looked up; by default, all keys.") @Doc.Example("config/")
         @Nullable Bytes tagPrefix,
-    @Schema(
-            description =
-                "Operations to run as soon as the transaction begins, which saves a"
-                    + " request. If an operation fails, no transaction begins.")
+    @Doc(
+            "Operations to run as soon as the transaction begins, which saves a request. If an"
+                + " operation fails, no transaction begins.")
         @Nullable List<@Nullable OperationJson> operations,
     // For client libraries: the commit will have a Varve-Call-Id, and needs no outcome record.
     @Schema(hidden = true) @Nullable Boolean numbered) {

@@ -10,6 +10,7 @@ import io.varve.txn.options.Isolation;
 import io.varve.web.data.GeneratedKeyJson;
 import io.varve.web.data.ResultJson;
 import io.varve.web.data.write.RevisionPlaceholder;
+import io.varve.web.openapi.Doc;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,47 +18,32 @@ import tools.jackson.databind.annotation.JsonSerialize;
 
 @Schema(name = "Transaction", description = "An interactive transaction.")
 record TransactionJson(
-    @Schema(
-            description = "The id of the transaction.",
-            example = "0b6d1c5e7f20a4d3863f2a9c01d4e5b6",
-            pattern = "^[0-9a-f]{32}$")
+    @Doc("The id of the transaction.")
+        @Doc.Example("0b6d1c5e7f20a4d3863f2a9c01d4e5b6")
+        @Schema(pattern = "^[0-9a-f]{32}$")
         String id,
-    @Schema(description = "The state of the transaction.", example = "ACTIVE") State state,
-    @Schema(
-            description = "The isolation level; omitted once the transaction has ended.",
-            example = "SERIALIZABLE")
+    @Doc("The state of the transaction.") @Doc.Example("ACTIVE") State state,
+    @Doc("The isolation level; omitted once the transaction has ended.")
+        @Doc.Example("SERIALIZABLE")
         @Nullable Isolation isolation,
-    @Schema(
-            description = "Whether the transaction only reads; omitted once it has ended.",
-            example = "false")
+    @Doc("Whether the transaction only reads; omitted once it has ended.") @Doc.Example("false")
         @Nullable Boolean readOnly,
-    @Schema(
-            description =
-                "The revision that the transaction reads; omitted once the transaction"
-                    + " has ended.",
-            example = "905")
+    @Doc("The revision that the transaction reads; omitted once the transaction has ended.")
+        @Doc.Example("905")
         @Nullable Long snapshotRevision,
-    @Schema(
-            description =
-                "The time when the transaction is rolled back; omitted once it has ended.",
-            example = "2026-11-24T12:00:10Z")
+    @Doc("The time when the transaction is rolled back; omitted once it has ended.")
+        @Doc.Example("2026-11-24T12:00:10Z")
         @Nullable Instant expiresAt,
-    @Schema(
-            description = "The label of the transaction; omitted if it has none or has ended.",
-            example = "billing")
+    @Doc("The label of the transaction; omitted if it has none or has ended.")
         @Nullable String label,
-    @Schema(
-            description =
-                "The revision of the commit, or the revision that was read if nothing was written;"
-                    + " omitted unless the transaction is committed.",
-            example = "913")
+    @Doc(
+            "The revision of the commit, or the revision that was read if nothing was written;"
+                + " omitted unless the transaction is committed.")
         @JsonSerialize(using = RevisionPlaceholder.Writer.class)
         @Nullable Long revision,
-    @Schema(
-            description =
-                "The newest revision that survived a power failure at the time of the commit;"
-                    + " omitted unless the transaction is committed.",
-            example = "913")
+    @Doc(
+            "The newest revision that survived a power failure at the time of the commit; omitted"
+                + " unless the transaction is committed.")
         @JsonSerialize(using = RevisionPlaceholder.Writer.class)
         @Nullable Long durableRevision,
     @ArraySchema(
@@ -69,10 +55,9 @@ record TransactionJson(
             schema =
                 @Schema(implementation = String.class, example = "log/0000000000000913-000000"))
         @Nullable List<GeneratedKeyJson> generatedKeys,
-    @Schema(
-            description =
-                "The results, one per operation. Present only in the response to a"
-                    + " request that begins a transaction with `operations`.")
+    @Doc(
+            "The results, one per operation. Present only in the response to a request that begins"
+                + " a transaction with `operations`.")
         @Nullable List<ResultJson> results) {
   /** The state of a transaction. */
   enum State {

@@ -2,7 +2,6 @@ package io.varve.web.transactions;
 
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.Entry;
 import io.varve.model.Key;
@@ -24,6 +23,8 @@ import io.varve.web.http.RevisionHeaders;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
 import io.varve.web.request.DataCall;
@@ -101,7 +102,7 @@ final class TransactionKeysController {
   @ApiParams.Key
   @ApiErrors.InTransaction
   @ApiErrors(ErrorCode.TRANSACTION_TOO_LARGE)
-  @ApiResponse(responseCode = "202", description = "The write is buffered until the commit.")
+  @ApiResult("The write is buffered until the commit.")
   @PutMapping(produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.ACCEPTED)
   @ApiParams.Step
@@ -116,7 +117,7 @@ final class TransactionKeysController {
   @ApiParams.Key
   @ApiErrors.InTransaction
   @ApiErrors(ErrorCode.TRANSACTION_TOO_LARGE)
-  @ApiResponse(responseCode = "202", description = "The delete is buffered until the commit.")
+  @ApiResult("The delete is buffered until the commit.")
   @DeleteMapping(produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.ACCEPTED)
   @ApiParams.Step
@@ -151,10 +152,7 @@ final class TransactionKeysController {
 
   @Schema(description = "The result of a write in a transaction.")
   record BufferedResponse(
-      @Schema(
-              description = "Always true: the write is buffered until the commit.",
-              example = "true")
-          boolean buffered) {
+      @Doc("Always true: the write is buffered until the commit.") boolean buffered) {
     static final BufferedResponse BUFFERED = new BufferedResponse(true);
   }
 }

@@ -1,8 +1,6 @@
 package io.varve.web.transactions;
 
-import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.WriteView;
@@ -11,12 +9,16 @@ import io.varve.web.data.ResultJson;
 import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.data.scan.EntryPageReader;
 import io.varve.web.data.scan.ScanRequest;
+import io.varve.web.http.GetJson;
+import io.varve.web.http.PostJson;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
 import io.varve.web.request.DataCall;
@@ -25,10 +27,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
-import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -68,8 +67,8 @@ final class TransactionOperationsController {
   @ApiParams.Range
   @ApiParams.Page
   @ApiErrors.InTransaction
-  @ApiResponse(responseCode = "200", description = "A page.")
-  @GetMapping(path = "/v1/transactions/{id}/entries", produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult("A page.")
+  @GetJson("/v1/transactions/{id}/entries")
   EntryPageReader.EntriesResponse getEntriesInTransaction(
       ApiRequest request, HttpServletResponse response, @PathVariable String id) {
     QueryParameters query = request.query();
@@ -91,14 +90,8 @@ final class TransactionOperationsController {
   @ApiParams.TransactionId
   @ApiErrors.InTransaction
   @ApiErrors.OfOperations
-  @ApiResponse(
-      responseCode = "200",
-      description = "The results, one per operation.",
-      content = @Content(schema = @Schema(implementation = OperationsResponse.class)))
-  @PostMapping(
-      path = "/v1/transactions/{id}/operations",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult(value = "The results, one per operation.", body = OperationsResponse.class)
+  @PostJson("/v1/transactions/{id}/operations")
   @ApiParams.Step
   @DataCall
   void runOperationsInTransaction(
@@ -118,10 +111,8 @@ final class TransactionOperationsController {
 
   @Schema(description = "Operations to run in order.")
   record OperationsRequest(
-      @Schema(description = "The operations, of any kind.")
-          @Nullable List<@Nullable OperationJson> operations) {}
+      @Doc("The operations, of any kind.") @Nullable List<@Nullable OperationJson> operations) {}
 
   @Schema(description = "The results of operations in a transaction.")
-  record OperationsResponse(
-      @Schema(description = "The results, one per operation.") List<ResultJson> results) {}
+  record OperationsResponse(@Doc("The results, one per operation.") List<ResultJson> results) {}
 }

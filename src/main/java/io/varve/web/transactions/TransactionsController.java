@@ -3,9 +3,7 @@ package io.varve.web.transactions;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.ParameterIn;
-import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
@@ -22,11 +20,14 @@ import io.varve.web.auth.Requires;
 import io.varve.web.data.ResultJson;
 import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.data.write.WriteExecutor;
+import io.varve.web.http.GetJson;
+import io.varve.web.http.PostJson;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.idempotency.CallId;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
-import io.varve.web.openapi.ApiResponseHeaders;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.openapi.Idempotent;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
@@ -39,7 +40,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -85,21 +85,12 @@ final class TransactionsController {
   @ApiErrors({
     ErrorCode.TOO_MANY_TRANSACTIONS,
     ErrorCode.TRANSACTION_EXPIRED,
-    ErrorCode.REVISION_IN_FUTURE,
-    ErrorCode.TAG_NOT_FOUND,
-    ErrorCode.REVISION_PRUNED,
-    ErrorCode.REVISION_LOST
+    ErrorCode.TAG_NOT_FOUND
   })
-  @ApiResponse(
-      responseCode = "201",
-      description = "The transaction has begun.",
-      content = @Content(schema = @Schema(implementation = TransactionJson.class)))
+  @ApiErrors.AtRevision
+  @ApiResult(value = "The transaction has begun.", body = TransactionJson.class, created = true)
   @ApiErrors.OfOperations
-  @ApiResponseHeaders("Location")
-  @PostMapping(
-      path = PATH,
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @PostJson(PATH)
   @DataCall
   void beginTransaction(
       ApiRequest request,
@@ -155,8 +146,8 @@ final class TransactionsController {
       description =
           "The state of a committed transaction is retained for an hour, also across restarts.")
   @ApiParams.TransactionId
-  @ApiResponse(responseCode = "200", description = "The state of the transaction.")
-  @GetMapping(path = PATH + "/{id}", produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult("The state of the transaction.")
+  @GetJson(PATH + "/{id}")
   TransactionJson getTransaction(ApiRequest request, @PathVariable String id) {
     return TransactionJson.of(transactions.interactive().status(request.caller().transaction(id)));
   }
@@ -168,10 +159,7 @@ final class TransactionsController {
   @ApiErrors.InTransaction
   @ApiErrors.OfOperations
   @Idempotent
-  @ApiResponse(
-      responseCode = "200",
-      description = "The transaction is committed.",
-      content = @Content(schema = @Schema(implementation = TransactionJson.class)))
+  @ApiResult(value = "The transaction is committed.", body = TransactionJson.class)
   @PostMapping(path = PATH + "/{id}/commit", produces = MediaType.APPLICATION_JSON_VALUE)
   @ApiParams.Step
   @DataCall
@@ -198,7 +186,7 @@ final class TransactionsController {
       description = "A repeated rollback has no effect.")
   @ApiParams.TransactionId
   @ApiErrors.InTransaction
-  @ApiResponse(responseCode = "200", description = "The transaction is rolled back.")
+  @ApiResult("The transaction is rolled back.")
   @PostMapping(path = PATH + "/{id}/rollback", produces = MediaType.APPLICATION_JSON_VALUE)
   TransactionJson rollbackTransaction(ApiRequest request, @PathVariable String id) {
     transactions.interactive().rollback(request.caller().transaction(id));
@@ -209,7 +197,7 @@ final class TransactionsController {
   @ApiParams.TransactionId
   @ApiErrors.InTransaction
   @ApiErrors(ErrorCode.TRANSACTION_TOO_LARGE)
-  @ApiResponse(responseCode = "201", description = "The savepoint was created.")
+  @ApiResult("The savepoint was created.")
   @PostMapping(path = SAVEPOINTS, produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.CREATED)
   @ApiParams.Step
@@ -228,13 +216,12 @@ final class TransactionsController {
   @Parameter(
       name = "savepoint",
       in = ParameterIn.PATH,
-      required = true,
       description = "The number of the savepoint.",
       schema = @Schema(type = "integer", format = "int32", minimum = "1"),
       example = "1")
   @ApiErrors.InTransaction
   @ApiErrors(ErrorCode.NOT_FOUND)
-  @ApiResponse(responseCode = "200", description = "The writes since the savepoint were undone.")
+  @ApiResult("The writes since the savepoint were undone.")
   @PostMapping(
       path = SAVEPOINTS + "/{savepoint}/rollback",
       produces = MediaType.APPLICATION_JSON_VALUE)
@@ -253,13 +240,12 @@ final class TransactionsController {
 
   @Schema(description = "The operations that a transaction runs before it commits.")
   record CommitRequest(
-      @Schema(
-              description =
-                  "Writes to run just before the commit, which saves a request. Their"
-                      + " results are not returned.")
+      @Doc(
+              "Writes to run just before the commit, which saves a request. Their results are not"
+                  + " returned.")
           @Nullable List<@Nullable OperationJson> operations) {}
 
   @Schema(description = "A savepoint of a transaction.")
   record SavepointResponse(
-      @Schema(description = "The number of the savepoint, from 1.", example = "1") int savepoint) {}
+      @Doc("The number of the savepoint, from 1.") @Doc.Example("1") int savepoint) {}
 }

@@ -142,11 +142,9 @@ final class WatchController {
     ErrorCode.RANGE_IS_MIRRORED,
     ErrorCode.RANGE_NOT_WHOLE,
     ErrorCode.KEY_TOO_LARGE,
-    ErrorCode.TAG_NOT_FOUND,
-    ErrorCode.REVISION_IN_FUTURE,
-    ErrorCode.REVISION_PRUNED,
-    ErrorCode.REVISION_LOST
+    ErrorCode.TAG_NOT_FOUND
   })
+  @ApiErrors.AtRevision
   @ApiResponse(
       responseCode = "200",
       description = "The commits, as they become durable.",

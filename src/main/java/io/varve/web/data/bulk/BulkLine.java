@@ -8,6 +8,7 @@ import io.varve.web.data.TxnRequest.KeyJson;
 import io.varve.web.data.TxnRequest.PutJson;
 import io.varve.web.json.JsonErrorTranslator;
 import io.varve.web.limits.ByteBudget;
+import io.varve.web.openapi.Doc;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Objects;
@@ -20,8 +21,7 @@ import tools.jackson.databind.ObjectReader;
     minProperties = 1,
     maxProperties = 1)
 record BulkLine(
-    @Schema(description = "Write a key.") @Nullable PutJson put,
-    @Schema(description = "Delete a key.") @Nullable KeyJson delete) {
+    @Doc("Write a key.") @Nullable PutJson put, @Doc("Delete a key.") @Nullable KeyJson delete) {
   private static final String LINE = "body";
 
   /** Parses the current line of {@code lines}. */

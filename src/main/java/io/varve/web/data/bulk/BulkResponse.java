@@ -8,6 +8,7 @@ import io.varve.model.api.StoreException;
 import io.varve.txn.bulk.AdaptiveBatchChunk;
 import io.varve.txn.bulk.AdaptiveBatchReport;
 import io.varve.web.json.NdjsonOutput;
+import io.varve.web.openapi.Doc;
 import io.varve.web.problem.ProblemJson;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -258,67 +259,47 @@ final class BulkResponse implements AutoCloseable {
       name = "BulkChunk",
       description = "The progress of a bulk load: one committed chunk, or several in a long load.")
   record Chunk(
-      @Schema(
-              description =
-                  "The number of the chunk, counted from 1. If the line reports several"
-                      + " chunks, the number of the last chunk.",
-              example = "1")
+      @Doc(
+              "The number of the chunk, counted from 1. If the line reports several chunks, the"
+                  + " number of the last chunk.")
+          @Doc.Example("1")
           int chunk,
-      @Schema(
-              description = "The number of lines committed since the previous report.",
-              example = "12500")
+      @Doc("The number of lines committed since the previous report.") @Doc.Example("12500")
           long operations,
-      @Schema(description = "The revision of the commit.", example = "913") long revision,
-      @Schema(
-              description = "The throughput of the chunk, in operations per second.",
-              example = "210000")
+      long revision,
+      @Doc("The throughput of the chunk, in operations per second.") @Doc.Example("210000")
           long opsPerSecond,
-      @Schema(
-              description =
-                  "Relative standard deviation of the throughput over the last chunks; 0.08 is 8"
-                      + " %.",
-              example = "0.0512")
+      @Doc("Relative standard deviation of the throughput over the last chunks; 0.08 is 8 %.")
+          @Doc.Example("0.0512")
           double rsd) {}
 
   @Schema(name = "BulkDone", description = "The last line of a complete bulk load.")
   record Done(
-      @Schema(description = "Always true.", example = "true") boolean done,
-      @Schema(description = "The number of committed lines.", example = "1000000") long operations,
-      @Schema(description = "The number of commits.", example = "62") int chunks,
-      @Schema(description = "The size that the next chunk would have had.", example = "23000")
-          int finalChunk,
-      @Schema(description = "The mean throughput, in operations per second.", example = "205000")
+      @Doc("Always true.") boolean done,
+      @Doc("The number of committed lines.") @Doc.Example("1000000") long operations,
+      @Doc("The number of commits.") @Doc.Example("62") int chunks,
+      @Doc("The size that the next chunk would have had.") @Doc.Example("23000") int finalChunk,
+      @Doc("The mean throughput, in operations per second.") @Doc.Example("205000")
           long averageOpsPerSecond,
-      @Schema(
-              description = "The throughput of the fastest chunk, in operations per second.",
-              example = "260000")
+      @Doc("The throughput of the fastest chunk, in operations per second.") @Doc.Example("260000")
           long bestOpsPerSecond,
-      @Schema(
-              description =
-                  "Relative standard deviation of the throughput over the last chunks; 0.08 is 8"
-                      + " %.",
-              example = "0.0512")
+      @Doc("Relative standard deviation of the throughput over the last chunks; 0.08 is 8 %.")
+          @Doc.Example("0.0512")
           double rsd,
-      @Schema(
-              description = "The revision of the last commit; omitted if there was none.",
-              example = "975")
+      @Doc("The revision of the last commit; omitted if there was none.") @Doc.Example("975")
           @Nullable Long revision) {}
 
   @Schema(name = "BulkEnded", description = "The last line of a bulk load that ended early.")
   record Ended(
-      @Schema(description = "Always false.", example = "false") boolean done,
-      @Schema(
-              description = "The number of committed lines. A new load can continue after them.",
-              example = "25000")
+      @Doc("Always false.") @Doc.Example("false") boolean done,
+      @Doc("The number of committed lines. A new load can continue after them.")
+          @Doc.Example("25000")
           long operations,
-      @Schema(description = "The number of commits.", example = "2") int chunks,
-      @Schema(
-              description = "The revision of the last commit; omitted if there was none.",
-              example = "915")
+      @Doc("The number of commits.") @Doc.Example("2") int chunks,
+      @Doc("The revision of the last commit; omitted if there was none.") @Doc.Example("915")
           @Nullable Long revision,
-      @Schema(
-              description =
-                  "The problem that ended the load, with the number of the invalid line as `line`,"
-                      + " if there is one.")
+      @Doc(
+              "The problem that ended the load, with the number of the invalid line as `line`, if"
+                  + " there is one.")
           ProblemJson problem) {}
 }

@@ -4,7 +4,6 @@ import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
@@ -16,6 +15,7 @@ import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.web.auth.Requires;
+import io.varve.web.http.GetJson;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.json.BoundsJson;
@@ -27,13 +27,13 @@ import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -70,7 +70,6 @@ final class CommitChangesController {
   @Parameter(
       name = "revision",
       in = ParameterIn.PATH,
-      required = true,
       description = "The revision of the commit.",
       schema = @Schema(type = "integer", format = "int64", minimum = "0"),
       example = "913")
@@ -82,16 +81,10 @@ final class CommitChangesController {
           "The maximum number of keys; `GET /v1/limits` lists its default and its upper bound.",
       schema = @Schema(type = "integer", format = "int32", minimum = "1"),
       example = "100")
-  @ApiErrors({
-    ErrorCode.NOT_FOUND,
-    ErrorCode.REVISION_IN_FUTURE,
-    ErrorCode.REVISION_PRUNED,
-    ErrorCode.REVISION_LOST
-  })
-  @ApiResponse(responseCode = "200", description = "A page of the changes.")
-  @GetMapping(
-      path = "/v1/revisions/{revision}/changes",
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiErrors(ErrorCode.NOT_FOUND)
+  @ApiErrors.AtRevision
+  @ApiResult("A page of the changes.")
+  @GetJson("/v1/revisions/{revision}/changes")
   ChangesResponse getCommitChanges(
       ApiRequest request,
       HttpServletResponse response,
@@ -152,15 +145,12 @@ final class CommitChangesController {
 
   @Schema(name = "CommitChanges", description = "A page of the changes of a commit.")
   record ChangesResponse(
-      @Schema(description = "The keys that changed.") List<DifferenceJson> differences,
-      @Schema(
-              description = "The `start` of the next page; omitted on the last page.",
-              example = "users/43")
+      @Doc("The keys that changed.") List<DifferenceJson> differences,
+      @Doc("The `start` of the next page; omitted on the last page.") @Doc.Example("users/43")
           @Nullable Bytes next,
-      @Schema(
-              description =
-                  "The first 100 ranges, from this page on, that `skipMissing` leaves out; omitted"
-                      + " if there are none.")
+      @Doc(
+              "The first 100 ranges, from this page on, that `skipMissing` leaves out; omitted if"
+                  + " there are none.")
           @Nullable List<BoundsJson> skipped)
       implements OffloadableResponse {
     @Override

@@ -17,6 +17,7 @@ import io.varve.store.MvccTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.web.auth.Requires;
+import io.varve.web.http.GetJson;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.json.BoundsJson;
@@ -26,6 +27,7 @@ import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
@@ -111,13 +113,8 @@ final class DiffController {
           "The `nextPageToken` of the previous page. The token contains all"
               + " parameters of the diff, so you may omit them. Only `limit` and `values`"
               + " may be changed.")
-  @ApiErrors({
-    ErrorCode.INVALID_PAGE_TOKEN,
-    ErrorCode.TAG_NOT_FOUND,
-    ErrorCode.REVISION_IN_FUTURE,
-    ErrorCode.REVISION_PRUNED,
-    ErrorCode.REVISION_LOST
-  })
+  @ApiErrors({ErrorCode.INVALID_PAGE_TOKEN, ErrorCode.TAG_NOT_FOUND})
+  @ApiErrors.AtRevision
   @ApiResponse(
       responseCode = "200",
       description = "A page, or all differences with one per line.",
@@ -135,7 +132,7 @@ final class DiffController {
                       EntryStreamWriter.Failure.class
                     }))
       })
-  @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  @GetJson(PATH)
   DiffResponse page(ApiRequest request, HttpServletResponse response) {
     DiffRequest asked = parse(request);
     int otherwise = asked.limit() == 0 ? limits.pageEntriesDefault() : asked.limit();
@@ -246,18 +243,13 @@ final class DiffController {
 
   @Schema(description = "A page of a diff.")
   record DiffResponse(
-      @Schema(description = "The revision of the earlier state.", example = "905") long from,
-      @Schema(description = "The revision of the later state.", example = "913") long to,
-      @Schema(description = "The keys that differ, in the order of keys.")
-          List<DifferenceJson> differences,
-      @Schema(
-              description = "The token for the next page; omitted on the last page.",
-              example = "AgCpYwVWpLS56w")
-          @Nullable String nextPageToken,
-      @Schema(
-              description =
-                  "The first 100 ranges, from this page on, that `skipMissing` leaves out; omitted"
-                      + " if there are none.")
+      @Doc("The revision of the earlier state.") @Doc.Example("905") long from,
+      @Doc("The revision of the later state.") long to,
+      @Doc("The keys that differ, in the order of keys.") List<DifferenceJson> differences,
+      @Nullable String nextPageToken,
+      @Doc(
+              "The first 100 ranges, from this page on, that `skipMissing` leaves out; omitted if"
+                  + " there are none.")
           @Nullable List<BoundsJson> skipped)
       implements OffloadableResponse {
     @Override

@@ -7,6 +7,7 @@ import io.varve.model.history.DiffPage;
 import io.varve.model.history.Difference;
 import io.varve.web.http.ExpiryParser;
 import io.varve.web.json.Bytes;
+import io.varve.web.openapi.Doc;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,14 +17,13 @@ import org.jspecify.annotations.Nullable;
     description =
         "A key whose existence, value, content type or expiry differs between two states.")
 record DifferenceJson(
-    @Schema(description = "The key.", example = "config/timeout") Bytes key,
-    @Schema(
-            description = "What happened to the key.",
-            allowableValues = {"added", "changed", "removed"},
-            example = "changed")
+    @Doc.Example("config/timeout") Bytes key,
+    @Doc("What happened to the key.")
+        @Doc.Example("changed")
+        @Schema(allowableValues = {"added", "changed", "removed"})
         String change,
-    @Schema(description = "The key at `from`; omitted if it was added.") @Nullable Side before,
-    @Schema(description = "The key at `to`; omitted if it was removed.") @Nullable Side after) {
+    @Doc("The key at `from`; omitted if it was added.") @Nullable Side before,
+    @Doc("The key at `to`; omitted if it was removed.") @Nullable Side after) {
 
   static List<DifferenceJson> of(DiffPage page, boolean withValues) {
     return page.differences().stream().map(one -> of(one, withValues)).toList();
@@ -38,17 +38,11 @@ record DifferenceJson(
 
   @Schema(name = "DifferenceSide", description = "The version of a key in one of two states.")
   record Side(
-      @Schema(description = "The revision that wrote this version.", example = "905") long revision,
-      @Schema(description = "The value; only with `values=true`.", example = "30s")
-          @Nullable Bytes value,
-      @Schema(
-              description = "The content type, if there is one; only with `values=true`.",
-              example = "text/plain")
+      @Doc("The revision that wrote this version.") @Doc.Example("905") long revision,
+      @Doc("The value; only with `values=true`.") @Doc.Example("30s") @Nullable Bytes value,
+      @Doc("The content type, if there is one; only with `values=true`.")
           @Nullable String contentType,
-      @Schema(
-              description = "The expiry, if there is one; only with `values=true`.",
-              example = "2030-01-01T00:00:00Z")
-          @Nullable Instant expiresAt) {
+      @Doc("The expiry, if there is one; only with `values=true`.") @Nullable Instant expiresAt) {
     static @Nullable Side of(@Nullable Entry entry, boolean withValue) {
       if (entry == null) {
         return null;

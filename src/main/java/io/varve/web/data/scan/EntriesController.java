@@ -16,11 +16,14 @@ import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.EntryJson;
+import io.varve.web.http.GetJson;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
@@ -100,7 +103,7 @@ final class EntriesController {
                     }))
       })
   @ServedBy(ServedBy.Node.ANY_CURRENT)
-  @GetMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  @GetJson(PATH)
   EntryPageReader.EntriesResponse page(ApiRequest request, HttpServletResponse response) {
     QueryParameters query = request.query();
     int limit = pages.limit(request, query);
@@ -172,9 +175,9 @@ final class EntriesController {
       description = "The number is exact for the revision that is read.")
   @ApiParams.Range
   @ApiParams.ReadPoint
-  @ApiResponse(responseCode = "200", description = "The number of keys.")
+  @ApiResult("The number of keys.")
   @ServedBy(value = ServedBy.Node.ANY_CURRENT, forwarding = ServedBy.Forwarding.LONG)
-  @GetMapping(path = "/v1/count", produces = MediaType.APPLICATION_JSON_VALUE)
+  @GetJson("/v1/count")
   CountResponse countKeys(ApiRequest request, HttpServletResponse response) {
     QueryParameters query = request.query();
     KeyRange range = query.range();
@@ -202,6 +205,6 @@ final class EntriesController {
 
   @Schema(description = "The number of keys in a range.")
   record CountResponse(
-      @Schema(description = "The revision that was read.", example = "913") long revision,
-      @Schema(description = "The number of keys.", example = "12") long keys) {}
+      @Doc("The revision that was read.") long revision,
+      @Doc("The number of keys.") @Doc.Example("12") long keys) {}
 }

@@ -19,6 +19,7 @@ import io.varve.web.data.EntryJson;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.json.OffloadableResponse;
 import io.varve.web.limits.WebLimits;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
 import java.util.List;
@@ -168,13 +169,9 @@ public final class EntryPageReader {
 
   @Schema(description = "A page of a range.")
   public record EntriesResponse(
-      @Schema(description = "The revision that all pages of this scan show.", example = "913")
-          long revision,
-      @Schema(description = "The entries, in the order of the scan.") List<EntryJson> entries,
-      @Schema(
-              description = "The token for the next page; omitted on the last page.",
-              example = "AgCpYwVWpLS56w")
-          @Nullable String nextPageToken)
+      @Doc("The revision that all pages of this scan show.") long revision,
+      @Doc("The entries, in the order of the scan.") List<EntryJson> entries,
+      @Nullable String nextPageToken)
       implements OffloadableResponse {
     @Override
     public int itemCount() {

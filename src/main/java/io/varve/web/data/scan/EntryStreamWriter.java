@@ -11,6 +11,7 @@ import io.varve.web.json.BudgetedJsonWriter;
 import io.varve.web.json.NdjsonOutput;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
+import io.varve.web.openapi.Doc;
 import io.varve.web.problem.ProblemJson;
 import io.varve.web.problem.ProblemWriter;
 import io.varve.web.request.ApiRequest;
@@ -152,9 +153,9 @@ public final class EntryStreamWriter {
       name = "StreamEnd",
       description = "The last line of a complete stream. A stream without it was cut off.")
   record Done(
-      @Schema(description = "Always true.", example = "true") boolean done,
-      @Schema(description = "The number of entries in the stream.", example = "12") long entries) {}
+      @Doc("Always true.") boolean done,
+      @Doc("The number of entries in the stream.") @Doc.Example("12") long entries) {}
 
   @Schema(name = "BrokenStream", description = "The last line of a stream that failed midway.")
-  record Failure(@Schema(description = "The problem that ended the stream.") ProblemJson problem) {}
+  record Failure(@Doc("The problem that ended the stream.") ProblemJson problem) {}
 }

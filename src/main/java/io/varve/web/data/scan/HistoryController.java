@@ -4,7 +4,6 @@ import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.Entry;
 import io.varve.model.Key;
@@ -22,6 +21,7 @@ import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.ExpiryParser;
+import io.varve.web.http.GetJson;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.json.BoundsJson;
@@ -33,6 +33,8 @@ import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
 import jakarta.servlet.http.HttpServletResponse;
@@ -41,8 +43,6 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -92,8 +92,8 @@ final class HistoryController {
       example = "905")
   @ApiParams.KeyEncoding
   @ApiErrors(ErrorCode.KEY_TOO_LARGE)
-  @ApiResponse(responseCode = "200", description = "The retained versions.")
-  @GetMapping(path = "/v1/history", produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult("The retained versions.")
+  @GetJson("/v1/history")
   HistoryResponse getHistory(ApiRequest request) {
     QueryParameters query = request.query();
     Key key = query.key("key");
@@ -132,12 +132,9 @@ final class HistoryController {
 
   @Schema(description = "The retained versions of a key.")
   record HistoryResponse(
-      @Schema(description = "The key.", example = "users/42") Bytes key,
-      @Schema(description = "The versions, newest first.") List<Version> versions,
-      @Schema(
-              description = "True if older versions are retained; otherwise omitted.",
-              example = "true")
-          @Nullable Boolean more)
+      Bytes key,
+      @Doc("The versions, newest first.") List<Version> versions,
+      @Doc("True if older versions are retained; otherwise omitted.") @Nullable Boolean more)
       implements OffloadableResponse {
     @Override
     public int itemCount() {
@@ -147,33 +144,18 @@ final class HistoryController {
 
   @Schema(description = "A version of a key.")
   record Version(
-      @Schema(description = "The revision that wrote this version.", example = "913") long revision,
-      @Schema(description = "The value; omitted if this version deleted the key.", example = "Ada")
-          @Nullable Bytes value,
-      @Schema(
-              description = "The content type of the value; omitted if it has none.",
-              example = "text/plain")
-          @Nullable String contentType,
-      @Schema(
-              description = "The time when the key expires; omitted if it does not.",
-              example = "2030-01-01T00:00:00Z")
-          @Nullable Instant expiresAt,
-      @Schema(description = "Whether this version deleted the key.", example = "false")
-          boolean deleted,
-      @Schema(
-              description =
-                  "The time of the commit. For a revision below `prunedToRevision`, the"
-                      + " time may be rounded down to the second.",
-              example = "2026-01-01T00:00:00Z")
+      @Doc("The revision that wrote this version.") long revision,
+      @Doc("The value; omitted if this version deleted the key.") @Nullable Bytes value,
+      @Nullable String contentType,
+      @Nullable Instant expiresAt,
+      @Doc("Whether this version deleted the key.") @Doc.Example("false") boolean deleted,
+      @Doc(
+              "The time of the commit. For a revision below `prunedToRevision`, the time may be"
+                  + " rounded down to the second.")
+          @Doc.Example("2026-01-01T00:00:00Z")
           Instant time,
-      @Schema(
-              description = "The principal that made the commit; omitted if it had none.",
-              example = "token:deploy")
-          @Nullable String author,
-      @Schema(
-              description = "The `Varve-Message` of the commit; omitted if it had none.",
-              example = "Raise the limit for the sale")
-          @Nullable String message) {
+      @Nullable String author,
+      @Nullable String message) {
     static Version of(HistoryEntry entry) {
       Value value = entry.value();
       return new Version(
@@ -197,18 +179,13 @@ final class HistoryController {
   @Parameter(
       name = "revision",
       in = ParameterIn.PATH,
-      required = true,
       description = "The revision of the commit.",
       schema = @Schema(type = "integer", format = "int64", minimum = "0"),
       example = "913")
-  @ApiErrors({
-    ErrorCode.NOT_FOUND,
-    ErrorCode.REVISION_IN_FUTURE,
-    ErrorCode.REVISION_PRUNED,
-    ErrorCode.REVISION_LOST
-  })
-  @ApiResponse(responseCode = "200", description = "The operations of the commit.")
-  @GetMapping(path = "/v1/revisions/{revision}", produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiErrors(ErrorCode.NOT_FOUND)
+  @ApiErrors.AtRevision
+  @ApiResult("The operations of the commit.")
+  @GetJson("/v1/revisions/{revision}")
   RevisionResponse getRevision(
       ApiRequest request,
       HttpServletResponse response,
@@ -235,36 +212,17 @@ final class HistoryController {
 
   @Schema(description = "The operations of a commit.")
   record RevisionResponse(
-      @Schema(description = "The revision of the commit.", example = "913") long revision,
-      @Schema(description = "The time of the commit.", example = "2026-11-24T12:00:00.123Z")
-          Instant time,
-      @Schema(
-              description = "The id of the transaction, if it can be looked up; otherwise omitted.",
-              example = "0b6d1c5e7f20a4d3863f2a9c01d4e5b6")
-          @Nullable String transactionId,
-      @Schema(
-              description = "The label of the transaction; omitted if it has none.",
-              example = "billing")
-          @Nullable String label,
-      @Schema(
-              description = "The principal that made the commit; omitted if it had none.",
-              example = "token:deploy")
-          @Nullable String author,
-      @Schema(
-              description = "The `Varve-Message` of the commit; omitted if it had none.",
-              example = "Raise the limit for the sale")
-          @Nullable String message,
-      @Schema(
-              description =
-                  "The operations: one for each key that was written and each range that was"
-                      + " deleted. Without the commit log, a deleted range is a delete of each"
-                      + " key.")
+      long revision,
+      Instant time,
+      @Nullable String transactionId,
+      @Nullable String label,
+      @Nullable String author,
+      @Nullable String message,
+      @Doc(
+              "The operations: one for each key that was written and each range that was deleted."
+                  + " Without the commit log, a deleted range is a delete of each key.")
           List<WriteJson> operations,
-      @Schema(
-              description =
-                  "True if the commit has more operations than a response may contain; otherwise"
-                      + " omitted.",
-              example = "true")
+      @Doc("True if the commit has more operations than a response may contain; otherwise omitted.")
           @Nullable Boolean more)
       implements OffloadableResponse {
     static RevisionResponse of(CommitRecord commit) {
@@ -296,9 +254,9 @@ final class HistoryController {
       minProperties = 1,
       maxProperties = 1)
   record WriteJson(
-      @Schema(description = "The key that was put.") @Nullable WrittenKey put,
-      @Schema(description = "The key that was deleted.") @Nullable WrittenKey delete,
-      @Schema(description = "A range that was deleted, before the other operations of the commit.")
+      @Doc("The key that was put.") @Nullable WrittenKey put,
+      @Doc("The key that was deleted.") @Nullable WrittenKey delete,
+      @Doc("A range that was deleted, before the other operations of the commit.")
           @Nullable BoundsJson deleteRange) {
     static WriteJson of(KeyWrite write) {
       var key = new WrittenKey(Bytes.of(write.key()));
@@ -311,5 +269,5 @@ final class HistoryController {
   }
 
   @Schema(description = "The key of a write, without its value.")
-  record WrittenKey(@Schema(description = "The key.", example = "users/42") Bytes key) {}
+  record WrittenKey(Bytes key) {}
 }

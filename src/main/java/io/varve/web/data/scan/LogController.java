@@ -3,7 +3,6 @@ package io.varve.web.data.scan;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
@@ -15,6 +14,7 @@ import io.varve.model.history.TagName;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.web.auth.Requires;
+import io.varve.web.http.GetJson;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.json.Bytes;
@@ -23,14 +23,14 @@ import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Lists the commits that changed a range. */
@@ -88,8 +88,8 @@ final class LogController {
       description = "Also lists the commits that only extended expiries.",
       schema = @Schema(type = "boolean", defaultValue = "false"),
       example = "false")
-  @ApiResponse(responseCode = "200", description = "A page of commits.")
-  @GetMapping(path = "/v1/log", produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult("A page of commits.")
+  @GetJson("/v1/log")
   LogResponse getLog(ApiRequest request, HttpServletResponse response) {
     QueryParameters query = request.query();
     KeyRange range = query.range();
@@ -123,16 +123,13 @@ final class LogController {
 
   @Schema(name = "LogPage", description = "A page of the commits of a range.")
   record LogResponse(
-      @Schema(description = "The commits, newest first.") List<CommitJson> commits,
-      @Schema(
-              description = "The `before` of the next page; omitted on the last page.",
-              example = "905")
+      @Doc("The commits, newest first.") List<CommitJson> commits,
+      @Doc("The `before` of the next page; omitted on the last page.") @Doc.Example("905")
           @Nullable Long next,
-      @Schema(
-              description =
-                  "Up to this revision the list has gaps: commits may be missing or lack keys,"
-                      + " because versions were pruned or erased. Omitted if the list is complete.",
-              example = "120")
+      @Doc(
+              "Up to this revision the list has gaps: commits may be missing or lack keys, because"
+                  + " versions were pruned or erased. Omitted if the list is complete.")
+          @Doc.Example("120")
           @Nullable Long prunedToRevision)
       implements OffloadableResponse {
 
@@ -146,31 +143,21 @@ final class LogController {
       name = "LogEntry",
       description = "A commit, with those keys of the range whose versions are retained.")
   record CommitJson(
-      @Schema(description = "The revision of the commit.", example = "913") long revision,
-      @Schema(description = "The time of the commit.", example = "2026-11-24T12:00:00.123Z")
-          Instant time,
-      @Schema(
-              description = "The principal that made the commit; omitted if it had none.",
-              example = "token:deploy")
-          @Nullable String author,
-      @Schema(
-              description = "The `Varve-Message` of the commit; omitted if it had none.",
-              example = "Raise the limit for the sale")
-          @Nullable String message,
-      @Schema(description = "The keys that were put, in order.") List<Bytes> put,
-      @Schema(description = "The keys that were deleted, in order.") List<Bytes> deleted,
-      @Schema(
-              description =
-                  "True if further keys follow; otherwise omitted. The two lists end after"
-                      + " 1,000 keys together, or earlier if the keys are long.",
-              example = "true")
+      long revision,
+      Instant time,
+      @Nullable String author,
+      @Nullable String message,
+      @Doc("The keys that were put, in order.") List<Bytes> put,
+      @Doc("The keys that were deleted, in order.") List<Bytes> deleted,
+      @Doc(
+              "True if further keys follow; otherwise omitted. The two lists end after 1,000 keys"
+                  + " together, or earlier if the keys are long.")
           @Nullable Boolean more,
-      @Schema(
-              description =
-                  "How many keys the commit changed in the whole store, including pruned and erased"
-                      + " keys. Omitted unless the caller may read all keys. Also omitted for a"
-                      + " commit of version 0.4.0, and for a deleted range until it is flushed.",
-              example = "3")
+      @Doc(
+              "How many keys the commit changed in the whole store, including pruned and erased"
+                  + " keys. Omitted unless the caller may read all keys. Also omitted for a commit"
+                  + " of version 0.4.0, and for a deleted range until it is flushed.")
+          @Doc.Example("3")
           @Nullable Long keyCount) {
 
     static CommitJson of(LogPage.Item commit, boolean readsAll) {

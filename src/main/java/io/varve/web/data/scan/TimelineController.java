@@ -3,7 +3,6 @@ package io.varve.web.data.scan;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.HistoryErrors;
 import io.varve.model.KeyRange;
@@ -17,6 +16,7 @@ import io.varve.store.MvccTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
 import io.varve.web.auth.Requires;
+import io.varve.web.http.GetJson;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.json.OffloadableResponse;
@@ -25,6 +25,8 @@ import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
@@ -34,8 +36,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Counts the commits of a range over time. */
@@ -102,8 +102,8 @@ final class TimelineController {
               defaultValue = "" + DEFAULT_BUCKETS),
       example = "24")
   @ApiErrors({ErrorCode.REVISION_IN_FUTURE, ErrorCode.TAG_NOT_FOUND, ErrorCode.REVISION_LOST})
-  @ApiResponse(responseCode = "200", description = "The commits in each bucket.")
-  @GetMapping(path = "/v1/timeline", produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult("The commits in each bucket.")
+  @GetJson("/v1/timeline")
   TimelineResponse getTimeline(ApiRequest request, HttpServletResponse response) {
     QueryParameters query = request.query();
     KeyRange range = query.range();
@@ -180,20 +180,17 @@ final class TimelineController {
 
   @Schema(description = "The commits of a range over time.")
   record TimelineResponse(
-      @Schema(description = "The number of commits in all buckets.", example = "12") long commits,
-      @Schema(
-              description =
-                  "The oldest revision at which the range is readable without a hold."
-                      + " Commits up to this revision may be missing from the counts.",
-              example = "700")
+      @Doc("The number of commits in all buckets.") @Doc.Example("12") long commits,
+      @Doc(
+              "The oldest revision at which the range is readable without a hold. Commits up to"
+                  + " this revision may be missing from the counts.")
+          @Doc.Example("700")
           long oldestRevision,
-      @Schema(description = "The buckets, oldest first.") List<BucketJson> buckets,
-      @Schema(
-              description =
-                  "True if the server stopped counting, which it does after 5 million"
-                      + " versions or half a million commits; otherwise omitted. To get complete"
-                      + " counts, ask for a smaller range or a shorter period.",
-              example = "true")
+      @Doc("The buckets, oldest first.") List<BucketJson> buckets,
+      @Doc(
+              "True if the server stopped counting, which it does after 5 million versions or half"
+                  + " a million commits; otherwise omitted. To get complete counts, ask for a"
+                  + " smaller range or a shorter period.")
           @Nullable Boolean partial)
       implements OffloadableResponse {
     @Override
@@ -204,12 +201,10 @@ final class TimelineController {
 
   @Schema(name = "TimelineBucket", description = "The commits of a range within a period.")
   record BucketJson(
-      @Schema(description = "The start, exclusive.", example = "2026-01-01T00:00:00Z") Instant from,
-      @Schema(description = "The end, inclusive.", example = "2026-01-01T01:00:00Z") Instant to,
-      @Schema(description = "The number of commits.", example = "3") int commits,
-      @Schema(
-              description = "The revision of the last commit; omitted if there is none.",
-              example = "913")
+      @Doc("The start, exclusive.") @Doc.Example("2026-01-01T00:00:00Z") Instant from,
+      @Doc("The end, inclusive.") @Doc.Example("2026-01-01T01:00:00Z") Instant to,
+      @Doc("The number of commits.") @Doc.Example("3") int commits,
+      @Doc("The revision of the last commit; omitted if there is none.")
           @Nullable Long lastRevision) {
     static BucketJson of(Timeline.Bucket bucket) {
       Revision last = bucket.last();

@@ -3,7 +3,6 @@ package io.varve.web.data.scan;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -13,18 +12,19 @@ import io.varve.mvcc.usage.UsageSurvey;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.web.auth.Requires;
+import io.varve.web.http.GetJson;
 import io.varve.web.json.Bytes;
 import io.varve.web.json.OffloadableResponse;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.MediaType;
-import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Tells which folders take the space of the store. */
@@ -68,8 +68,8 @@ final class UsageController {
               defaultValue = "" + DEFAULT_LIMIT),
       example = "10")
   @ApiErrors(ErrorCode.KEY_TOO_LARGE)
-  @ApiResponse(responseCode = "200", description = "The total, and the largest items.")
-  @GetMapping(path = "/v1/usage", produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult("The total, and the largest items.")
+  @GetJson("/v1/usage")
   UsageResponse getUsage(ApiRequest request) {
     Key prefix = request.query().key("prefix");
     int limit = request.query().count("limit", DEFAULT_LIMIT, UsageSurvey.MAX_ITEMS);
@@ -93,10 +93,9 @@ final class UsageController {
 
   @Schema(description = "The contents of a folder.")
   record UsageResponse(
-      @Schema(description = "The sum of all items, listed or not.") UsageJson total,
-      @Schema(description = "The largest items, the largest first.") List<ItemJson> items,
-      @Schema(description = "True if there are further items; otherwise omitted.", example = "true")
-          @Nullable Boolean more)
+      @Doc("The sum of all items, listed or not.") UsageJson total,
+      @Doc("The largest items, the largest first.") List<ItemJson> items,
+      @Doc("True if there are further items; otherwise omitted.") @Nullable Boolean more)
       implements OffloadableResponse {
     @Override
     public int itemCount() {
@@ -106,9 +105,8 @@ final class UsageController {
 
   @Schema(name = "UsageItem", description = "A folder, or a single key or queue.")
   record ItemJson(
-      @Schema(description = "The prefix of the folder, or the whole name.", example = "users/ada/")
-          Bytes name,
-      @Schema(description = "Its contents.") UsageJson usage) {
+      @Doc("The prefix of the folder, or the whole name.") @Doc.Example("users/ada/") Bytes name,
+      @Doc("Its contents.") UsageJson usage) {
     static ItemJson of(UsageSurvey.Item item) {
       return new ItemJson(Bytes.of(item.range().first()), UsageJson.of(item.usage()));
     }
@@ -116,13 +114,11 @@ final class UsageController {
 
   @Schema(name = "Usage", description = "Keys, history and jobs, with their sizes in bytes.")
   record UsageJson(
-      @Schema(description = "The number of live keys.", example = "1200") long keys,
-      @Schema(description = "The size of these keys and their values.", example = "96000")
-          long liveBytes,
-      @Schema(description = "The size of the older versions.", example = "310000")
-          long historyBytes,
-      @Schema(description = "The number of jobs, including dead letters.", example = "3") long jobs,
-      @Schema(description = "The size of these jobs.", example = "420") long jobBytes) {
+      @Doc("The number of live keys.") @Doc.Example("1200") long keys,
+      @Doc("The size of these keys and their values.") @Doc.Example("96000") long liveBytes,
+      @Doc("The size of the older versions.") @Doc.Example("310000") long historyBytes,
+      @Doc("The number of jobs, including dead letters.") @Doc.Example("3") long jobs,
+      @Doc("The size of these jobs.") @Doc.Example("420") long jobBytes) {
     static UsageJson of(Usage usage) {
       return new UsageJson(
           usage.keys(), usage.liveBytes(), usage.historyBytes(), usage.jobs(), usage.jobBytes());
