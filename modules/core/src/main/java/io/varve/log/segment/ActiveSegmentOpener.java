@@ -124,10 +124,8 @@ final class ActiveSegmentOpener {
       LogPosition base,
       long predecessor,
       long predecessorEnd) {
-    LogIdentity identity = settings.identity();
     return new SegmentHeader(
-        SegmentHeader.storeIdOf(identity),
-        identity.logId(),
+        settings.identity(),
         sequence,
         settings.nextNonce(),
         base.revision(),

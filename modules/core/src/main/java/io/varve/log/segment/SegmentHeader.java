@@ -2,8 +2,8 @@ package io.varve.log.segment;
 
 import io.varve.log.LogIdentity;
 import io.varve.model.Revision;
+import io.varve.model.StoreId;
 import java.nio.ByteBuffer;
-import java.util.HexFormat;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A header is on stable storage before its file has the name of a segment, so an invalid header
  * indicates damage, and not a torn write.
  *
- * @param storeId the store that the log belongs to
- * @param logId the log of that store
+ * @param identity the log that the segment belongs to
  * @param sequence rises by one or more from segment to segment of a log
  * @param nonce a random number, never 0, that no other segment has; seeds the checksums
  * @param base the revision of the last record before the segment
@@ -32,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param predecessorEnd the position in the predecessor at which the batches of the log end
  */
 record SegmentHeader(
-    long storeId,
-    long logId,
+    LogIdentity identity,
     long sequence,
     long nonce,
     long base,
@@ -48,19 +46,12 @@ record SegmentHeader(
   private static final int FORMAT = 1;
   private static final int CRC_POSITION = 12;
 
-  static long storeIdOf(LogIdentity identity) {
-    return HexFormat.fromHexDigitsToLong(identity.storeId().text());
-  }
-
-  boolean belongsTo(LogIdentity identity) {
-    return storeId == storeIdOf(identity) && logId == identity.logId();
-  }
-
   /** The bytes of the header, ready to be written. */
   ByteBuffer encode() {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);
     bytes.putLong(MAGIC).putInt(FORMAT).putInt(0);
-    bytes.putLong(storeId).putLong(logId).putLong(sequence).putLong(nonce);
+    bytes.putLong(identity.storeId().bits()).putLong(identity.logId());
+    bytes.putLong(sequence).putLong(nonce);
     bytes.putLong(base).putLong(baseTimeMs).putLong(synced);
     bytes.putLong(predecessor).putLong(predecessorEnd);
     return bytes.putInt(CRC_POSITION, crc(bytes)).rewind();
@@ -77,8 +68,7 @@ record SegmentHeader(
     ByteBuffer fields = bytes.slice(CRC_POSITION + Integer.BYTES, 9 * Long.BYTES);
     SegmentHeader header =
         new SegmentHeader(
-            fields.getLong(),
-            fields.getLong(),
+            new LogIdentity(StoreId.of(fields.getLong()), fields.getLong()),
             fields.getLong(),
             fields.getLong(),
             fields.getLong(),

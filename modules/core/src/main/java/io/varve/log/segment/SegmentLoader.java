@@ -78,7 +78,9 @@ final class SegmentLoader {
         header = infer(file, parts);
       }
       boolean isOurs =
-          header != null && header.belongsTo(identity) && SegmentName.of(header).equals(name);
+          header != null
+              && header.identity().equals(identity)
+              && SegmentName.of(header).equals(name);
       return new Candidate(name, parts, isOurs ? header : null, file.size());
     }
   }
@@ -101,8 +103,7 @@ final class SegmentLoader {
       return null; // a batch of an earlier use of the file
     }
     return new SegmentHeader(
-        SegmentHeader.storeIdOf(identity),
-        identity.logId(),
+        identity,
         name.sequence(),
         nonce,
         name.base(),

@@ -162,8 +162,7 @@ final class SegmentWriter {
     SegmentHeader old = segment.header();
     SegmentHeader header =
         new SegmentHeader(
-            old.storeId(),
-            old.logId(),
+            old.identity(),
             old.sequence() + 1,
             settings.nextNonce(),
             segment.last(),

@@ -2,9 +2,11 @@ package io.varve.log.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.log.LogIdentity;
 import io.varve.log.LogRecord;
 import io.varve.log.codec.BatchCodec;
 import io.varve.log.codec.RecordBatch;
+import io.varve.model.StoreId;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
@@ -16,7 +18,14 @@ final class SegmentBytesTest {
 
   private static final SegmentHeader HEADER =
       new SegmentHeader(
-          0xABL, 0xCDL, 7, NONCE, 258, 1_700_000_000_000L, 255, 0x0102030405060708L, 8192);
+          new LogIdentity(StoreId.of(0xABL), 0xCDL),
+          7,
+          NONCE,
+          258,
+          1_700_000_000_000L,
+          255,
+          0x0102030405060708L,
+          8192);
 
   private static final String HEADER_BYTES =
       "56415256454c4f47" // VARVELOG
