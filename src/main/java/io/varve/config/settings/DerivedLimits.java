@@ -69,10 +69,7 @@ public record DerivedLimits(long heapBytes, long diskBytes) {
         large.initialMin(),
         large.initialMax(),
         Math.clamp(heapBytes / 64, MIB, large.maxBytes()),
-        large.targetRsd(),
-        large.adjustUp(),
-        large.adjustDown(),
-        large.window(),
+        large.feedback(),
         large.maxDelay());
   }
 

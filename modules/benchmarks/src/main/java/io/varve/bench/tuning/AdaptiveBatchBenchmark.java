@@ -216,10 +216,10 @@ public final class AdaptiveBatchBenchmark implements Callable<Integer> {
     row.put("initial_min", settings.initialMin());
     row.put("initial_max", settings.initialMax());
     row.put("max_bytes", settings.maxBytes());
-    row.put("target_rsd", settings.targetRsd());
-    row.put("adjust_up", settings.adjustUp());
-    row.put("adjust_down", settings.adjustDown());
-    row.put("window", settings.window());
+    row.put("target_rsd", settings.feedback().targetRsd());
+    row.put("adjust_up", settings.feedback().adjustUp());
+    row.put("adjust_down", settings.feedback().adjustDown());
+    row.put("window", settings.feedback().window());
     new CsvFile(csv).append(row);
   }
 }

@@ -1,6 +1,7 @@
 package io.varve.bench.tuning;
 
 import io.varve.txn.bulk.AdaptiveBatchSettings;
+import io.varve.txn.bulk.AdaptiveBatchSettings.Feedback;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -50,13 +51,13 @@ final class BatchEnvironmentSettings {
       initialMax = count("INITIAL_MAX", initialMax);
     }
     long maxBytes = bytes("MAX_BYTES", defaults.maxBytes());
-    double targetRsd = ratio("TARGET_RSD", defaults.targetRsd(), Double.MAX_VALUE);
-    double adjustUp = ratio("ADJUST_UP", defaults.adjustUp(), Double.MAX_VALUE);
-    double adjustDown = ratio("ADJUST_DOWN", defaults.adjustDown(), MAX_ADJUST_DOWN);
+    double targetRsd = ratio("TARGET_RSD", defaults.feedback().targetRsd(), Double.MAX_VALUE);
+    double adjustUp = ratio("ADJUST_UP", defaults.feedback().adjustUp(), Double.MAX_VALUE);
+    double adjustDown = ratio("ADJUST_DOWN", defaults.feedback().adjustDown(), MAX_ADJUST_DOWN);
     int window =
         take(
             "WINDOW",
-            defaults.window(),
+            defaults.feedback().window(),
             "a whole number from 2 to " + MAX_WINDOW,
             Integer::valueOf,
             number -> number >= 2 && number <= MAX_WINDOW);
@@ -69,10 +70,7 @@ final class BatchEnvironmentSettings {
         initialMin,
         initialMax,
         maxBytes,
-        targetRsd,
-        adjustUp,
-        adjustDown,
-        window,
+        new Feedback(targetRsd, adjustUp, adjustDown, window),
         defaults.maxDelay());
   }
 

@@ -10,7 +10,6 @@ import io.varve.model.Revision;
  * @param averageRate entries a second, the mean over all chunks
  * @param bestRate entries a second, of the best chunk
  * @param windowRate entries a second, the mean over the window
- * @param standardDeviation standard deviation of the rate over the window, in entries a second
  * @param rsd standard deviation as a fraction of the mean over the window
  * @param revision revision of the last chunk; 0 if there was none
  */
@@ -21,6 +20,10 @@ public record AdaptiveBatchReport(
     double averageRate,
     double bestRate,
     double windowRate,
-    double standardDeviation,
     double rsd,
-    Revision revision) {}
+    Revision revision) {
+  /** Returns the standard deviation of the rate over the window, in entries a second. */
+  public double standardDeviation() {
+    return rsd * windowRate;
+  }
+}

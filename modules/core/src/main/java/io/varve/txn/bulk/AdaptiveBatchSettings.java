@@ -3,18 +3,14 @@ package io.varve.txn.bulk;
 import java.time.Duration;
 
 /**
- * The parameters of the feedback rule of {@link AdaptiveBatchSizer}.
+ * The settings of {@link AdaptiveBatchSizer}.
  *
  * @param minChunk smallest size of a chunk, in entries
  * @param maxChunk largest size of a chunk, in entries
  * @param initialMin smallest size of the first chunk, in entries
  * @param initialMax largest size of the first chunk, in entries
  * @param maxBytes bytes of keys and values at which a chunk ends in any case
- * @param targetRsd relative standard deviation of the throughput up to which chunks grow; 0.08 is 8
- *     %
- * @param adjustUp fraction by which a chunk grows
- * @param adjustDown fraction by which a chunk shrinks
- * @param window chunks over which the deviation is taken
+ * @param feedback how the size of a chunk follows the throughput
  * @param maxDelay how long an entry may wait for the rest of its chunk
  */
 public record AdaptiveBatchSettings(
@@ -23,14 +19,17 @@ public record AdaptiveBatchSettings(
     int initialMin,
     int initialMax,
     long maxBytes,
-    double targetRsd,
-    double adjustUp,
-    double adjustDown,
-    int window,
+    Feedback feedback,
     Duration maxDelay) {
   public static final AdaptiveBatchSettings DEFAULTS =
       new AdaptiveBatchSettings(
-          1_000, 60_000, 2_000, 50_000, 8L << 20, 0.08, 0.15, 0.30, 6, Duration.ofSeconds(2));
+          1_000,
+          60_000,
+          2_000,
+          50_000,
+          8L << 20,
+          new Feedback(0.08, 0.15, 0.30, 6),
+          Duration.ofSeconds(2));
 
   /**
    * Throws {@link IllegalArgumentException} if a minimum exceeds its maximum, or another parameter
@@ -41,17 +40,32 @@ public record AdaptiveBatchSettings(
       throw new IllegalArgumentException(
           "The chunk sizes of a bulk load must be positive, and each minimum at most its maximum.");
     }
-    if (!(targetRsd >= 0) || !(adjustUp >= 0) || !(adjustDown >= 0) || adjustDown >= 1) {
-      throw new IllegalArgumentException(
-          "The ratios of a bulk load must be at least 0, and adjustDown below 1.");
-    }
-    if (window < 2) {
-      throw new IllegalArgumentException(
-          "The window of the bulk load statistics must have at least 2 chunks.");
-    }
     if (!maxDelay.isPositive()) {
       throw new IllegalArgumentException(
           "The maximum delay of a bulk load chunk must be positive.");
+    }
+  }
+
+  /**
+   * The rule by which chunks grow and shrink.
+   *
+   * @param targetRsd relative standard deviation of the throughput up to which chunks grow; 0.08 is
+   *     8 %
+   * @param adjustUp fraction by which a chunk grows
+   * @param adjustDown fraction by which a chunk shrinks
+   * @param window chunks over which the deviation is taken
+   */
+  public record Feedback(double targetRsd, double adjustUp, double adjustDown, int window) {
+    /** Throws {@link IllegalArgumentException} if a parameter is out of range. */
+    public Feedback {
+      if (!(targetRsd >= 0) || !(adjustUp >= 0) || !(adjustDown >= 0) || adjustDown >= 1) {
+        throw new IllegalArgumentException(
+            "The ratios of a bulk load must be at least 0, and adjustDown below 1.");
+      }
+      if (window < 2) {
+        throw new IllegalArgumentException(
+            "The window of the bulk load statistics must have at least 2 chunks.");
+      }
     }
   }
 }

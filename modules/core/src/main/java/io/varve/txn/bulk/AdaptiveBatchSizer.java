@@ -1,5 +1,6 @@
 package io.varve.txn.bulk;
 
+import io.varve.txn.bulk.AdaptiveBatchSettings.Feedback;
 import java.util.Arrays;
 import java.util.stream.DoubleStream;
 
@@ -27,7 +28,7 @@ final class AdaptiveBatchSizer {
    */
   AdaptiveBatchSizer(AdaptiveBatchSettings settings, long expected) {
     this.settings = settings;
-    this.rates = new double[settings.window()];
+    this.rates = new double[settings.feedback().window()];
     long initial = Math.clamp(expected / 8, settings.initialMin(), settings.initialMax());
     this.chunk = clamp(initial);
   }
@@ -56,8 +57,8 @@ final class AdaptiveBatchSizer {
     sum += rate;
     best = Math.max(best, rate);
     last = rate;
-    double factor =
-        rsd() <= settings.targetRsd() ? 1 + settings.adjustUp() : 1 - settings.adjustDown();
+    Feedback rule = settings.feedback();
+    double factor = rsd() <= rule.targetRsd() ? 1 + rule.adjustUp() : 1 - rule.adjustDown();
     chunk = clamp(Math.round(chunk * factor));
   }
 

@@ -181,7 +181,6 @@ public final class AdaptiveBatchWriter {
         batch.averageRate(),
         batch.bestRate(),
         batch.windowRate(),
-        batch.standardDeviation(),
         batch.rsd(),
         last);
   }

@@ -12,6 +12,7 @@ import io.varve.model.StoreFailure;
 import io.varve.model.TransactionErrors;
 import io.varve.model.Value;
 import io.varve.model.api.ErrorCode;
+import io.varve.txn.bulk.AdaptiveBatchSettings.Feedback;
 import io.varve.txn.options.TransactionLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +73,8 @@ final class AdaptiveBatchSizerTest {
   @Test
   void deviationExactlyAtTheTarget_growsTheChunk() {
     AdaptiveBatchSettings settings =
-        new AdaptiveBatchSettings(1, 60_000, 100, 100, 1 << 20, 0.25, 0.5, 0.5, 2, DELAY);
+        new AdaptiveBatchSettings(
+            1, 60_000, 100, 100, 1 << 20, new Feedback(0.25, 0.5, 0.5, 2), DELAY);
     AdaptiveBatchSizer batch = new AdaptiveBatchSizer(settings, 0);
 
     batch.written(5, SECOND);
@@ -85,7 +87,8 @@ final class AdaptiveBatchSizerTest {
   @Test
   void deviation_ignoresSamplesOutsideTheWindow() {
     AdaptiveBatchSettings settings =
-        new AdaptiveBatchSettings(1, 60_000, 100, 100, 1 << 20, 0.08, 0.15, 0.30, 2, DELAY);
+        new AdaptiveBatchSettings(
+            1, 60_000, 100, 100, 1 << 20, new Feedback(0.08, 0.15, 0.30, 2), DELAY);
     AdaptiveBatchSizer batch = new AdaptiveBatchSizer(settings, 0);
     batch.written(1, SECOND);
     batch.written(9, SECOND);
@@ -107,15 +110,22 @@ final class AdaptiveBatchSizerTest {
   @Test
   void settings_refuseInvalidValues() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new AdaptiveBatchSettings(0, 9, 1, 1, 1, 0.1, 0.1, 0.1, 2, DELAY));
+        .isThrownBy(
+            () -> new AdaptiveBatchSettings(0, 9, 1, 1, 1, new Feedback(0.1, 0.1, 0.1, 2), DELAY));
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new AdaptiveBatchSettings(9, 8, 1, 1, 1, 0.1, 0.1, 0.1, 2, DELAY));
+        .isThrownBy(
+            () -> new AdaptiveBatchSettings(9, 8, 1, 1, 1, new Feedback(0.1, 0.1, 0.1, 2), DELAY));
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new AdaptiveBatchSettings(1, 9, 1, 1, 1, Double.NaN, 0.1, 0.1, 2, DELAY));
+        .isThrownBy(
+            () ->
+                new AdaptiveBatchSettings(
+                    1, 9, 1, 1, 1, new Feedback(Double.NaN, 0.1, 0.1, 2), DELAY));
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new AdaptiveBatchSettings(1, 9, 1, 1, 1, 0.1, 0.1, 1, 2, DELAY));
+        .isThrownBy(
+            () -> new AdaptiveBatchSettings(1, 9, 1, 1, 1, new Feedback(0.1, 0.1, 1, 2), DELAY));
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new AdaptiveBatchSettings(1, 9, 1, 1, 1, 0.1, 0.1, 0.1, 1, DELAY));
+        .isThrownBy(
+            () -> new AdaptiveBatchSettings(1, 9, 1, 1, 1, new Feedback(0.1, 0.1, 0.1, 1), DELAY));
   }
 
   @Test
@@ -203,7 +213,8 @@ final class AdaptiveBatchSizerTest {
   }
 
   private static AdaptiveBatchSettings settings(int chunk, long maxBytes) {
-    return new AdaptiveBatchSettings(1, chunk, chunk, chunk, maxBytes, 100, 0, 0, 6, DELAY);
+    return new AdaptiveBatchSettings(
+        1, chunk, chunk, chunk, maxBytes, new Feedback(100, 0, 0, 6), DELAY);
   }
 
   private AdaptiveBatchWriter writer(AdaptiveBatchSettings settings) {

@@ -18,6 +18,7 @@ import io.varve.model.api.StoreException;
 import io.varve.txn.ControlledManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.TransactionSettings;
+import io.varve.txn.bulk.AdaptiveBatchSettings.Feedback;
 import io.varve.txn.options.TransactionLimits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class AdaptiveBatchWriterTest {
   /** Chunks of exactly two entries, or of 100 bytes. */
   private static final AdaptiveBatchSettings PAIRS =
-      new AdaptiveBatchSettings(2, 2, 2, 2, 100, 0.08, 0.15, 0.30, 2, Duration.ofSeconds(2));
+      new AdaptiveBatchSettings(
+          2, 2, 2, 2, 100, new Feedback(0.08, 0.15, 0.30, 2), Duration.ofSeconds(2));
 
   private static final TransactionLimits LIMITS = new TransactionLimits(8, 200, 10, 1_000, 10);
 
@@ -190,7 +192,7 @@ final class AdaptiveBatchWriterTest {
   @Test
   void finish_withoutEntries() {
     assertThat(writer(PAIRS).finish())
-        .isEqualTo(new AdaptiveBatchReport(0, 0, 2, 0, 0, 0, 0, 0, Revision.ZERO));
+        .isEqualTo(new AdaptiveBatchReport(0, 0, 2, 0, 0, 0, 0, Revision.ZERO));
   }
 
   @Test

@@ -25,6 +25,7 @@ import io.varve.mvcc.MvccSettings;
 import io.varve.txn.Transaction;
 import io.varve.txn.TransactionSettings;
 import io.varve.txn.bulk.AdaptiveBatchSettings;
+import io.varve.txn.bulk.AdaptiveBatchSettings.Feedback;
 import io.varve.txn.options.TransactionLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -406,7 +407,8 @@ final class Simulation {
         Duration.ofHours(1),
         Duration.ofMillis(1),
         Duration.ofSeconds(20),
-        new AdaptiveBatchSettings(2, 12, 2, 8, 1_000, 0.08, 0.5, 0.3, 2, Duration.ofSeconds(2)));
+        new AdaptiveBatchSettings(
+            2, 12, 2, 8, 1_000, new Feedback(0.08, 0.5, 0.3, 2), Duration.ofSeconds(2)));
   }
 
   static Map<String, AtomicLong> newTally() {
