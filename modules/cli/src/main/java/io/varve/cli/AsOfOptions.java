@@ -54,8 +54,7 @@ final class AsOfOptions {
   }
 
   static long newestRevision(VarveClient client) {
-    try (VarveTransaction now =
-        client.begin(new TransactionOptions(null, true, null, null, null))) {
+    try (VarveTransaction now = client.begin(TransactionOptions.reading())) {
       return now.snapshotRevision();
     }
   }

@@ -2,7 +2,6 @@ package io.varve.client.admin;
 
 import io.varve.client.VarveScan;
 import io.varve.client.internal.JsonBinding;
-import io.varve.client.internal.RequestJson;
 import io.varve.client.internal.ResponseJson;
 import java.util.List;
 import java.util.Map;
@@ -10,11 +9,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Writes the requests of the administration, and reads the responses whose records differ from the
- * JSON. {@link JsonBinding} reads the other responses.
+ * Reads the responses of the administration whose records differ from the JSON. {@link JsonBinding}
+ * reads the other responses.
  */
 final class AdminJson {
   static final Function<JsonNode, NodeStatus> STATUS =
@@ -38,36 +36,6 @@ final class AdminJson {
           });
 
   private AdminJson() {}
-
-  static byte[] of(PruneOptions options) {
-    ObjectNode body =
-        RequestJson.withText(
-            RequestJson.withKey(
-                RequestJson.withKey(RequestJson.object(), "key", options.key()),
-                "prefix",
-                options.prefix()),
-            "keepAge",
-            options.keepAge());
-    if (options.keepVersions() != null) {
-      body.put("keepVersions", options.keepVersions());
-    }
-    return RequestJson.bytes(body.put("dryRun", options.dryRun()));
-  }
-
-  static byte[] of(EraseOptions options) {
-    return RequestJson.bytes(
-        RequestJson.withKey(
-                RequestJson.object(), options.isPrefix() ? "prefix" : "key", options.key())
-            .put("all", options.all()));
-  }
-
-  static byte[] of(ClusterInfo.Member member) {
-    return RequestJson.bytes(
-        RequestJson.object()
-            .put("id", member.id())
-            .put("address", member.address())
-            .put("http", member.http()));
-  }
 
   /** A server of version 0.4.0 sends only the name and the actions. */
   static CallerInfo caller(JsonNode json) {

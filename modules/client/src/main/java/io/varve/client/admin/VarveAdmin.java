@@ -9,6 +9,7 @@ import io.varve.client.VarveScan;
 import io.varve.client.history.HistoryPoint;
 import io.varve.client.internal.Internal;
 import io.varve.client.internal.JsonBinding;
+import io.varve.client.internal.JsonBody;
 import io.varve.client.internal.RequestJson;
 import io.varve.client.internal.RequestPaths;
 import io.varve.client.internal.ResponseJson;
@@ -153,7 +154,13 @@ public final class VarveAdmin {
    * and waits until the prune has finished.
    */
   public PruneReport prune(PruneOptions options) {
-    return runJob(post("/v1/admin/prune").json(AdminJson.of(options)))
+    JsonBody body =
+        JsonBody.of("key", options.key())
+            .and("prefix", options.prefix())
+            .and("keepAge", options.keepAge())
+            .and("keepVersions", options.keepVersions())
+            .and("dryRun", options.dryRun());
+    return runJob(post("/v1/admin/prune").json(body.bytes()))
         .read(JsonBinding.to(PruneReport.class));
   }
 
@@ -163,7 +170,9 @@ public final class VarveAdmin {
    * harmless. This call requires the role {@code admin}.
    */
   public ErasureInfo erase(EraseOptions options) {
-    return runJob(post("/v1/admin/erase").json(AdminJson.of(options))).read(AdminJson.ERASURE);
+    JsonBody body =
+        JsonBody.of(options.isPrefix() ? "prefix" : "key", options.key()).and("all", options.all());
+    return runJob(post("/v1/admin/erase").json(body.bytes())).read(AdminJson.ERASURE);
   }
 
   /** Returns all pending erasures and the last 100 completed erasures, newest first. */
@@ -288,7 +297,8 @@ public final class VarveAdmin {
    */
   public RestoreReport restoreTo(
       @Nullable HistoryPoint to, @Nullable String fromStoreId, String replacedStoreId) {
-    byte[] body = RequestJson.restore(replacedStoreId, fromStoreId, to);
+    byte[] body =
+        JsonBody.of("storeId", replacedStoreId).and("from", fromStoreId).and("to", to).bytes();
     return runJob(post(BACKUPS + "/restore" + restoreQuery).json(body))
         .read(JsonBinding.to(RestoreReport.class));
   }
@@ -314,8 +324,8 @@ public final class VarveAdmin {
    * @param label a description that tells other operators the purpose of the hold; may be null
    */
   public HoldInfo createHold(Duration ttl, @Nullable Long revision, @Nullable String label) {
-    return change(post(HOLDS).json(RequestJson.hold(ttl, revision, label)))
-        .read(JsonBinding.to(HoldInfo.class));
+    byte[] body = JsonBody.of("ttl", ttl).and("label", label).and("revision", revision).bytes();
+    return change(post(HOLDS).json(body)).read(JsonBinding.to(HoldInfo.class));
   }
 
   /**
@@ -376,7 +386,9 @@ public final class VarveAdmin {
 
   /** Adds a running node to the cluster, and waits until that node has a copy of the store. */
   public void addMember(ClusterInfo.Member member) {
-    runJob(post(MEMBERS).json(AdminJson.of(member)));
+    JsonBody body =
+        JsonBody.of("id", member.id()).and("address", member.address()).and("http", member.http());
+    runJob(post(MEMBERS).json(body.bytes()));
   }
 
   /** Removes a node from the cluster. The files of the removed node are not deleted. */

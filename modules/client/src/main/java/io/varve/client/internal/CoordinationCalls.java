@@ -12,7 +12,6 @@ import io.varve.client.internal.http.Response;
 import io.varve.client.internal.http.SilentNodeException;
 import io.varve.client.internal.http.TransportFailures;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -21,9 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Sends the requests of locks and queues. Thread-safe. */
 public final class CoordinationCalls {
@@ -74,11 +71,11 @@ public final class CoordinationCalls {
   }
 
   /** Makes one attempt at a call on a lease. Returns an empty result if the lease has ended. */
-  public Optional<JsonNode> attempt(String path, ObjectNode body, Duration timeout) {
+  public Optional<JsonNode> attempt(String path, JsonBody body, Duration timeout) {
     Response response =
         transport.send(
             Call.of("POST", path, Call.Kind.ONCE)
-                .json(RequestJson.bytes(body))
+                .json(body.bytes())
                 .expecting(VarveProblem.JOB_LOST, VarveProblem.LOCK_LOST),
             timeout);
     return response.isSuccess() ? Optional.of(response.read(json -> json)) : Optional.empty();
@@ -135,10 +132,6 @@ public final class CoordinationCalls {
     } catch (VarveException e) {
       return List.of();
     }
-  }
-
-  public static @Nullable Instant time(JsonNode json, String field) {
-    return json.path(field).stringValueOpt().map(Instant::parse).orElse(null);
   }
 
   /**

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +34,6 @@ import tools.jackson.databind.json.JsonMapper;
  * transaction.
  */
 public final class HttpEntryReader implements EntryReader {
-  /** A placeholder for the page token of the first page, which has no token. */
-  private static final String FIRST = "";
-
   private static final String SKIP_MISSING = "skipMissing";
 
   private final HttpTransport transport;
@@ -104,8 +102,7 @@ public final class HttpEntryReader implements EntryReader {
 
   @Override
   public Stream<VarveEntry> scan(VarveScan scan) {
-    return pages(
-        scan, false, null, (node, response) -> ResponseJson.entry(node, response.storeId()));
+    return pages(scan, false, null, ResponseJson::entry);
   }
 
   @Override
@@ -136,7 +133,7 @@ public final class HttpEntryReader implements EntryReader {
         "differences",
         scan,
         query -> query.addFlag("values", true).addFlag(SKIP_MISSING, skipsMissing),
-        (node, response) -> ResponseJson.difference(node, response.storeId()));
+        ResponseJson::difference);
   }
 
   /** Returns the keys of a range that differ between two states, page by page. */
@@ -146,66 +143,46 @@ public final class HttpEntryReader implements EntryReader {
         "differences",
         scan,
         query -> query.addFlag(SKIP_MISSING, skipsMissing),
-        (node, response) -> ResponseJson.key(node));
+        (node, storeId) -> ResponseJson.key(node));
   }
 
   /** Returns the commits that changed a range, newest first, page by page. */
   public Stream<CommitSummary> log(VarveScan range, boolean withRenewals) {
-    record Page(List<CommitSummary> items, @Nullable Long next) {}
-    Function<Long, Page> fetch =
-        before -> {
-          RequestPaths.Query query =
-              RequestPaths.scan(range, null)
-                  .add("limit", range.pageSize())
-                  .addFlag("renewals", withRenewals)
-                  .add("before", before == Long.MAX_VALUE ? null : before);
-          return send.apply(Call.read(base + "/log" + query))
-              .read(
-                  page ->
-                      new Page(
-                          ResponseJson.list(
-                              page.required("commits"), JsonBinding.to(CommitSummary.class)),
-                          ResponseJson.numberOrNull(page, "next")));
-        };
-    return Stream.iterate(
-            Optional.of(new Page(List.of(), Long.MAX_VALUE)),
-            Optional::isPresent,
-            page -> page.map(Page::next).map(fetch))
-        .flatMap(page -> page.orElseThrow().items().stream());
+    Supplier<RequestPaths.Query> query =
+        () ->
+            RequestPaths.scan(range, null)
+                .add("limit", range.pageSize())
+                .addFlag("renewals", withRenewals);
+    return follow(
+        "/log" + query.get(),
+        page ->
+            Optional.ofNullable(ResponseJson.numberOrNull(page, "next"))
+                .map(next -> "/log" + query.get().add("before", next)),
+        "commits",
+        (node, storeId) -> JsonBinding.to(CommitSummary.class).apply(node));
   }
 
   /** Returns the keys of a range that one commit changed, with their values, page by page. */
   public Stream<KeyDifference> changes(long revision, VarveScan range, boolean skipsMissing) {
-    record Page(List<KeyDifference> items, @Nullable VarveScan rest) {}
-    Function<VarveScan, Page> fetch =
-        scan -> {
-          String query =
-              RequestPaths.scan(scan, null)
-                  .addFlag(SKIP_MISSING, skipsMissing)
-                  .add("limit", range.pageSize())
-                  .toString();
-          Response response =
-              send.apply(Call.read(base + "/revisions/" + revision + "/changes" + query));
-          return response.read(
-              page -> {
-                VarveKey next = ResponseJson.keyOrNull(page, "next");
-                return new Page(
-                    ResponseJson.list(
-                        page.required("differences"),
-                        node -> ResponseJson.difference(node, response.storeId())),
-                    next == null ? null : VarveScan.range(next, range.upperBound()));
-              });
-        };
-    return Stream.iterate(
-            Optional.of(new Page(List.of(), range)),
-            Optional::isPresent,
-            page -> page.map(Page::rest).map(fetch))
-        .flatMap(page -> page.orElseThrow().items().stream());
+    String path = "/revisions/" + revision + "/changes";
+    Function<VarveScan, String> target =
+        rest ->
+            path
+                + RequestPaths.scan(rest, null)
+                    .addFlag(SKIP_MISSING, skipsMissing)
+                    .add("limit", range.pageSize());
+    return follow(
+        target.apply(range),
+        page ->
+            Optional.ofNullable(ResponseJson.keyOrNull(page, "next"))
+                .map(next -> target.apply(VarveScan.range(next, range.upperBound()))),
+        "differences",
+        ResponseJson::difference);
   }
 
   /** Converts an item of a response to an entry or a key. */
   private interface Item<T> {
-    T of(JsonNode node, Response response);
+    T of(JsonNode node, String storeId);
   }
 
   /**
@@ -230,22 +207,42 @@ public final class HttpEntryReader implements EntryReader {
       VarveScan scan,
       Consumer<RequestPaths.Query> options,
       Item<T> item) {
-    Function<String, ResponseJson.Page<T>> fetch =
-        token -> {
-          RequestPaths.Query query =
-              token.equals(FIRST)
-                  ? RequestPaths.scan(scan, point)
-                  : new RequestPaths.Query().add("pageToken", token);
+    Function<RequestPaths.Query, String> target =
+        query -> {
           options.accept(query.add("limit", scan.pageSize()));
-          Response response = send.apply(Call.read(base + path + query));
-          return response.read(
-              page -> ResponseJson.page(page, member, node -> item.of(node, response)));
+          return path + query;
         };
-    // Each page is fetched when the previous page has been consumed.
+    return follow(
+        target.apply(RequestPaths.scan(scan, point)),
+        page ->
+            Optional.ofNullable(ResponseJson.textOrNull(page, "nextPageToken"))
+                .map(token -> target.apply(new RequestPaths.Query().add("pageToken", token))),
+        member,
+        item);
+  }
+
+  /**
+   * Returns the items of all pages. Each page is fetched when the previous page has been consumed.
+   *
+   * @param first the path and the query of the first page
+   * @param next returns the path and the query that follow a page; empty for the last page
+   */
+  private <T> Stream<T> follow(
+      String first, Function<JsonNode, Optional<String>> next, String member, Item<T> item) {
+    record Page<I>(List<I> items, Optional<String> next) {}
+    Function<String, Page<T>> fetch =
+        target -> {
+          Response response = send.apply(Call.read(base + target));
+          String storeId = response.storeId();
+          Function<JsonNode, T> reader = node -> item.of(node, storeId);
+          return response.read(
+              page ->
+                  new Page<>(ResponseJson.list(page.required(member), reader), next.apply(page)));
+        };
     return Stream.iterate(
-            Optional.of(new ResponseJson.Page<T>(List.of(), FIRST)),
+            Optional.of(new Page<T>(List.of(), Optional.of(first))),
             Optional::isPresent,
-            page -> page.map(ResponseJson.Page::next).map(fetch))
+            page -> page.flatMap(Page::next).map(fetch))
         .flatMap(page -> page.orElseThrow().items().stream());
   }
 }

@@ -52,7 +52,7 @@ public final class JsonBinding {
   public static <T extends Record> Function<JsonNode, T> to(
       Class<T> type, UnaryOperator<ObjectNode> derive) {
     return json -> {
-      ObjectNode members = RequestJson.object().setAll(json.asObject());
+      ObjectNode members = new JsonBody().setAll(json.asObject());
       return MAPPER.treeToValue(derive.apply(members.put("json", json.toString())), type);
     };
   }

@@ -10,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One wait for a lock or a job. All its requests have one id, so the server keeps their place in
@@ -25,7 +24,7 @@ public final class LeaseWait {
 
   private final CoordinationCalls calls;
   private final Kind kind;
-  private final ObjectNode identity;
+  private final JsonBody identity;
   private final Duration lease;
 
   /** Whether the server may keep a place or a lease for this wait. */
@@ -59,8 +58,7 @@ public final class LeaseWait {
   public LeaseWait(CoordinationCalls calls, Kind kind, String name, Duration lease) {
     this.calls = calls;
     this.kind = kind;
-    this.identity =
-        RequestJson.object().put(kind.noun, name).put("requestId", calls.transport().uniqueId());
+    this.identity = JsonBody.of(kind.noun, name).and("requestId", calls.transport().uniqueId());
     this.lease = lease;
   }
 
@@ -70,13 +68,14 @@ public final class LeaseWait {
    *
    * @param fields further fields of each request
    */
-  public Optional<Grant> await(ObjectNode fields, long timeoutNanos) throws InterruptedException {
+  public Optional<Grant> await(JsonBody fields, long timeoutNanos) throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
     Grant grant = null;
     try {
-      grant = repeat(fields.setAll(identity).put("lease", lease.toString()), timeoutNanos);
+      fields.setAll(identity);
+      grant = repeat(fields.and("lease", lease), timeoutNanos);
       return Optional.ofNullable(grant);
     } finally {
       if (grant == null && mayRemain) {
@@ -85,7 +84,7 @@ public final class LeaseWait {
     }
   }
 
-  private @Nullable Grant repeat(ObjectNode body, long timeoutNanos) throws InterruptedException {
+  private @Nullable Grant repeat(JsonBody body, long timeoutNanos) throws InterruptedException {
     long startNanos = calls.nanoTime();
     LongSupplier leftNanos = () -> Math.max(0, timeoutNanos - (calls.nanoTime() - startNanos));
     boolean mustRespond = kind == Kind.LOCK;
@@ -127,11 +126,11 @@ public final class LeaseWait {
     return null;
   }
 
-  private @Nullable Grant send(ObjectNode body, Duration wait, boolean retries) {
+  private @Nullable Grant send(JsonBody body, Duration wait, boolean retries) {
     mayRemain |= kind == Kind.LOCK && !wait.isZero();
     Call call =
         Call.of("POST", kind.path(kind.verb), retries ? Call.Kind.SAFE : Call.Kind.ONCE)
-            .json(RequestJson.bytes(body.put("maxWait", wait.toString())));
+            .json(body.and("maxWait", wait).bytes());
     Duration timeout = calls.transport().requestTimeout();
     if (kind == Kind.LOCK && timeout.compareTo(POLL) > 0) {
       timeout = POLL; // a job may be large, but a token is not

@@ -10,7 +10,6 @@ import io.varve.client.VarveValue;
 import io.varve.client.history.HistoryPoint;
 import io.varve.client.history.VarveRevert;
 import java.io.OutputStream;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -36,81 +35,62 @@ public final class RequestJson {
   private RequestJson() {}
 
   public static byte[] of(ConditionalTransaction transaction) {
-    ObjectNode body =
-        object()
-            .set("compare", array(transaction.conditions(), RequestJson::condition))
-            .set("success", array(transaction.success(), RequestJson::operation))
-            .set("failure", array(transaction.failure(), RequestJson::operation));
-    return bytes(withText(body, "label", transaction.label()));
+    return JsonBody.of("compare", array(transaction.conditions(), RequestJson::condition))
+        .and("success", array(transaction.success(), RequestJson::operation))
+        .and("failure", array(transaction.failure(), RequestJson::operation))
+        .and("label", transaction.label())
+        .bytes();
   }
 
   public static byte[] of(List<? extends VarveOperation> operations) {
-    return bytes(object().set("operations", array(operations, RequestJson::operation)));
+    return member("operations", array(operations, RequestJson::operation));
   }
 
   /** Creates the range of a pop. */
   public static byte[] of(VarveOperation.Pop pop) {
-    return bytes(range(pop.range()));
+    return range(pop.range()).bytes();
   }
 
   public static byte[] of(VarveRevert revert, @Nullable Long ifUnchangedSince) {
     VarveScan range = revert.range();
-    ObjectNode body =
-        range != null ? keys(range) : revert.isOfCommit() ? object() : object().put("whole", true);
-    withState(body, revert.isOfCommit() ? "commit" : "revision", revert.target());
-    if (revert.skipsMissing()) {
-      body.put("skipMissing", true);
-    }
-    if (revert.isForced()) {
-      body.put("force", true);
-    }
-    return bytes(
-        withNumber(body, "ifUnchangedSince", ifUnchangedSince).put("dryRun", revert.dryRun()));
+    JsonBody body =
+        range != null ? keys(range) : new JsonBody().flag("whole", !revert.isOfCommit());
+    return withState(body, revert.isOfCommit() ? "commit" : "revision", revert.target())
+        .flag("skipMissing", revert.skipsMissing())
+        .flag("force", revert.isForced())
+        .and("ifUnchangedSince", ifUnchangedSince)
+        .and("dryRun", revert.dryRun())
+        .bytes();
   }
 
   public static byte[] tag(
       String name, @Nullable VarveKey prefix, @Nullable HistoryPoint state, boolean mayMove) {
-    ObjectNode body = object().put("name", name).put("prefix", "").put("move", mayMove);
-    return bytes(withState(withKey(body, "prefix", prefix), "revision", state));
+    JsonBody body = JsonBody.of("name", name).and("prefix", prefix == null ? "" : prefix);
+    return withState(body.and("move", mayMove), "revision", state).bytes();
   }
 
-  private static ObjectNode withState(
-      ObjectNode json, String revisionName, @Nullable HistoryPoint state) {
+  private static JsonBody withState(
+      JsonBody json, String revisionName, @Nullable HistoryPoint state) {
     return state instanceof HistoryPoint.AtRevision at
-        ? json.put(revisionName, at.revision())
-        : withText(json, state instanceof HistoryPoint.AtTag ? "tag" : "at", state);
+        ? json.and(revisionName, at.revision())
+        : json.and(state instanceof HistoryPoint.AtTag ? "tag" : "at", state);
   }
 
   /** Creates the body of the request that begins a transaction and runs its first operations. */
   public static byte[] of(TransactionOptions options, List<VarveOperation> first) {
-    ObjectNode body = withText(object(), "isolation", options.isolation());
-    if (options.readOnly()) {
-      body.put("readOnly", true);
-    } else {
-      body.put("numbered", true); // the commit will have a call id
-    }
-    body = withText(body, "timeout", options.timeout());
-    body = withText(body, "label", options.label());
-    if (!first.isEmpty()) {
-      body.set("operations", array(first, RequestJson::operation));
-    }
-    return bytes(options.revision() == null ? body : body.put("revision", options.revision()));
-  }
-
-  public static byte[] hold(Duration ttl, @Nullable Long revision, @Nullable String label) {
-    ObjectNode body = withText(withText(object(), "ttl", ttl), "label", label);
-    return bytes(revision == null ? body : body.put("revision", revision));
-  }
-
-  public static byte[] restore(
-      String replacedStoreId, @Nullable String from, @Nullable HistoryPoint to) {
-    ObjectNode body = object().put("storeId", replacedStoreId);
-    return bytes(withText(withText(body, "from", from), "to", to));
+    return JsonBody.of("isolation", options.isolation())
+        .flag("readOnly", options.readOnly())
+        .flag("numbered", !options.readOnly()) // the commit will have a call id
+        .and("timeout", options.timeout())
+        .and("label", options.label())
+        .and("operations", first.isEmpty() ? null : array(first, RequestJson::operation))
+        .and("revision", options.revision())
+        .bytes();
   }
 
   /** Creates an object with one member, or with none if {@code value} is null. */
   public static byte[] member(String name, @Nullable Object value) {
-    return bytes(withText(object(), name, value));
+    return JsonBody.of(name, value).bytes();
   }
 
   /** Creates the generator for {@link #line}. */
@@ -151,34 +131,24 @@ public final class RequestJson {
     }
   }
 
-  public static byte[] bytes(ObjectNode body) {
-    return ResponseJson.MAPPER.writeValueAsBytes(body);
-  }
-
-  public static ObjectNode object() {
-    return JsonNodeFactory.instance.objectNode();
-  }
-
   private static <T> ArrayNode array(List<T> items, Function<? super T, ObjectNode> json) {
     return JsonNodeFactory.instance.arrayNode().addAll(items.stream().map(json).toList());
   }
 
   private static ObjectNode condition(VarveCondition condition) {
     if (condition instanceof VarveCondition.Exists exists) {
-      return keyed(exists.key()).put("exists", exists.exists());
+      return keyed(exists.key()).and("exists", exists.exists());
     } else if (condition instanceof VarveCondition.OfRevision of) {
-      return keyed(of.key()).set("revision", object().put(name(of.comparison()), of.revision()));
+      return keyed(of.key()).and("revision", compared(of.comparison(), of.revision()));
     } else if (condition instanceof VarveCondition.OfValue of) {
-      return keyed(of.key())
-          .set("value", object().set(name(of.comparison()), text(of.value().bytes())));
+      return keyed(of.key()).and("value", compared(of.comparison(), text(of.value().bytes())));
     } else if (condition instanceof VarveCondition.OfNumber of) {
-      return keyed(of.key()).set("number", object().put(name(of.comparison()), of.number()));
+      return keyed(of.key()).and("number", compared(of.comparison(), of.number()));
     } else if (condition instanceof VarveCondition.OfCount of) {
-      return object()
-          .set("range", keys(of.range()))
-          .set("count", object().put(name(of.comparison()), of.keys()));
+      return JsonBody.of("range", keys(of.range()))
+          .and("count", compared(of.comparison(), of.keys()));
     } else if (condition instanceof VarveCondition.Unchanged since) {
-      return object().set("range", keys(since.range())).put("unchangedSince", since.revision());
+      return JsonBody.of("range", keys(since.range())).and("unchangedSince", since.revision());
     } else if (condition instanceof VarveCondition.Fenced fenced) {
       return operation(new VarveOperation.Fence(fenced.lock(), fenced.token()));
     }
@@ -187,96 +157,63 @@ public final class RequestJson {
 
   private static ObjectNode operation(VarveOperation operation) {
     if (operation instanceof VarveOperation.Get get) {
-      return step("get", keyed(get.key()));
+      return JsonBody.of("get", keyed(get.key()));
     } else if (operation instanceof VarveOperation.Delete delete) {
-      return step("delete", keyed(delete.key()));
+      return JsonBody.of("delete", keyed(delete.key()));
     } else if (operation instanceof VarveOperation.Put put) {
-      return step("put", withValue(keyed(put.key()), put.value()));
+      return JsonBody.of("put", withValue(keyed(put.key()), put.value()));
     } else if (operation instanceof VarveOperation.Append append) {
-      ObjectNode key = object().put("prefix", append.prefix()).put("revision", true);
-      return step("put", withValue(object().set("key", key), append.value()));
+      JsonBody key = JsonBody.of("prefix", append.prefix()).and("revision", true);
+      return JsonBody.of("put", withValue(JsonBody.of("key", key), append.value()));
     } else if (operation instanceof VarveOperation.Touch touch) {
-      return step("touch", withText(keyed(touch.key()), "ttl", touch.ttl()));
+      return JsonBody.of("touch", keyed(touch.key()).and("ttl", touch.ttl()));
     } else if (operation instanceof VarveOperation.Add add) {
-      ObjectNode json = keyed(add.key()).put("delta", add.delta());
-      return step("add", withNumber(withNumber(json, "min", add.min()), "max", add.max()));
+      JsonBody json = keyed(add.key()).and("delta", add.delta());
+      return JsonBody.of("add", json.and("min", add.min()).and("max", add.max()));
     } else if (operation instanceof VarveOperation.ReadRange read) {
-      return step("scan", range(read.scan()));
+      return JsonBody.of("scan", range(read.scan()));
     } else if (operation instanceof VarveOperation.Count count) {
-      return step("count", keys(count.range()));
+      return JsonBody.of("count", keys(count.range()));
     } else if (operation instanceof VarveOperation.DeleteRange delete) {
       VarveScan range = delete.range();
-      return step("deleteRange", range == null ? object().put("all", true) : keys(range));
+      return JsonBody.of("deleteRange", range == null ? JsonBody.of("all", true) : keys(range));
     } else if (operation instanceof VarveOperation.Pop pop) {
-      return step("pop", range(pop.range()));
-    }
-    return coordination(operation);
-  }
-
-  private static ObjectNode coordination(VarveOperation operation) {
-    if (operation instanceof VarveOperation.Enqueue job) {
-      ObjectNode json = withValue(object().put("queue", job.queue()), job.value());
-      return step(
-          "enqueue",
-          withText(
-              withText(json, "delay", job.delay().isZero() ? null : job.delay()),
-              "deadLetter",
-              job.deadLetter()));
+      return JsonBody.of("pop", range(pop.range()));
+    } else if (operation instanceof VarveOperation.Enqueue job) {
+      JsonBody json =
+          withValue(JsonBody.of("queue", job.queue()), job.value())
+              .and("delay", job.delay().isZero() ? null : job.delay());
+      return JsonBody.of("enqueue", json.and("deadLetter", job.deadLetter()));
     } else if (operation instanceof VarveOperation.Acknowledge done) {
-      return step(
-          "acknowledge", object().put("queue", done.queue()).put("receipt", done.receipt()));
+      return JsonBody.of(
+          "acknowledge", JsonBody.of("queue", done.queue()).and("receipt", done.receipt()));
     } else if (operation instanceof VarveOperation.Fence fence) {
-      return step("fence", object().put("lock", fence.lock()).put("token", fence.token()));
+      return JsonBody.of("fence", JsonBody.of("lock", fence.lock()).and("token", fence.token()));
     }
     throw new UnhandledCaseError(operation);
   }
 
-  private static String name(VarveCondition.Comparison comparison) {
-    return comparison.name().toLowerCase(Locale.ROOT);
+  private static JsonBody compared(VarveCondition.Comparison comparison, Object operand) {
+    return JsonBody.of(comparison.name().toLowerCase(Locale.ROOT), operand);
   }
 
-  private static ObjectNode step(String name, ObjectNode content) {
-    return object().set(name, content);
+  private static JsonBody keyed(VarveKey key) {
+    return JsonBody.of("key", key);
   }
 
-  private static ObjectNode keyed(VarveKey key) {
-    return object().set("key", text(key.bytes()));
+  private static JsonBody keys(VarveScan scan) {
+    return JsonBody.of("prefix", scan.prefix()).and("start", scan.start()).and("end", scan.end());
   }
 
-  private static ObjectNode keys(VarveScan scan) {
-    ObjectNode json = withKey(object(), "prefix", scan.prefix());
-    return withKey(withKey(json, "start", scan.start()), "end", scan.end());
+  private static JsonBody range(VarveScan scan) {
+    return keys(scan).and("limit", scan.pageSize()).flag("reverse", scan.reverse());
   }
 
-  private static ObjectNode range(VarveScan scan) {
-    ObjectNode json = keys(scan);
-    if (scan.pageSize() != null) {
-      json.put("limit", scan.pageSize());
-    }
-    return scan.reverse() ? json.put("reverse", true) : json;
-  }
-
-  private static ObjectNode withValue(ObjectNode json, VarveValue value) {
-    json.set("value", text(value.bytes()));
-    if (value.declaredContentType().isPresent()) {
-      json.put("contentType", value.contentType());
-    }
-    return withText(
-        withText(json, "ttl", value.ttl().orElse(null)),
-        "expiresAt",
-        value.expiresAt().orElse(null));
-  }
-
-  public static ObjectNode withKey(ObjectNode json, String name, @Nullable VarveKey key) {
-    return key == null ? json : json.set(name, text(key.bytes()));
-  }
-
-  private static ObjectNode withNumber(ObjectNode json, String name, @Nullable Long number) {
-    return number == null ? json : json.put(name, number);
-  }
-
-  public static ObjectNode withText(ObjectNode json, String name, @Nullable Object value) {
-    return value == null ? json : json.put(name, value.toString());
+  private static JsonBody withValue(JsonBody json, VarveValue value) {
+    return json.and("value", text(value.bytes()))
+        .and("contentType", value.declaredContentType().orElse(null))
+        .and("ttl", value.ttl().orElse(null))
+        .and("expiresAt", value.expiresAt().orElse(null));
   }
 
   /**
@@ -296,8 +233,10 @@ public final class RequestJson {
   }
 
   /** Returns a string, or an object with base64; see {@link #shortText}. */
-  private static JsonNode text(byte[] bytes) {
+  static JsonNode text(byte[] bytes) {
     String text = shortText(bytes);
-    return text == null ? object().put("base64", bytes) : JsonNodeFactory.instance.stringNode(text);
+    return text == null
+        ? new JsonBody().put("base64", bytes)
+        : JsonNodeFactory.instance.stringNode(text);
   }
 }

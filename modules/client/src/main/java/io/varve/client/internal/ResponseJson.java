@@ -96,11 +96,6 @@ public final class ResponseJson {
     return member == null ? null : member.stringValue();
   }
 
-  private static String textOr(JsonNode object, String name, String otherwise) {
-    String text = textOrNull(object, name);
-    return text == null ? otherwise : text;
-  }
-
   public static boolean isTrue(JsonNode object, String name) {
     JsonNode member = optional(object, name);
     return member != null && member.booleanValue();
@@ -180,7 +175,11 @@ public final class ResponseJson {
   }
 
   public static @Nullable Instant expiresAt(JsonNode object) {
-    String time = textOrNull(object, "expiresAt");
+    return timeOrNull(object, "expiresAt");
+  }
+
+  public static @Nullable Instant timeOrNull(JsonNode object, String name) {
+    String time = textOrNull(object, name);
     return time == null ? null : Instant.parse(time);
   }
 
@@ -208,18 +207,6 @@ public final class ResponseJson {
             number(response, "term"),
             textOrNull(response, "leader"),
             members);
-  }
-
-  /**
-   * A page of a scan.
-   *
-   * @param items entries or keys
-   * @param next the token of the next page; null on the last
-   */
-  record Page<T>(List<T> items, @Nullable String next) {}
-
-  static <T> Page<T> page(JsonNode page, String member, Function<JsonNode, T> item) {
-    return new Page<>(list(page.required(member), item), textOrNull(page, "nextPageToken"));
   }
 
   public static PutResult put(JsonNode response, String storeId) {
@@ -327,7 +314,7 @@ public final class ResponseJson {
     return new VarveProblem(
         status,
         text(problem, "code"),
-        textOr(problem, "detail", textOr(problem, "title", "")),
+        problem.path("detail").stringValue(problem.path("title").stringValue("")),
         isTrue(problem, "retryable"),
         members);
   }

@@ -9,14 +9,13 @@ import io.varve.client.VarveOperation;
 import io.varve.client.VarveProblem;
 import io.varve.client.VarveTransaction;
 import io.varve.client.internal.CoordinationCalls;
+import io.varve.client.internal.JsonBody;
 import io.varve.client.internal.Lease;
 import io.varve.client.internal.LeaseWait;
-import io.varve.client.internal.RequestJson;
 import io.varve.client.internal.ResponseJson;
 import io.varve.client.internal.http.Call;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Represents one successful acquisition of a {@link VarveLock}. The client renews the lease of the
@@ -43,7 +42,7 @@ public final class HeldLock implements AutoCloseable {
     this.calls = calls;
     this.name = name;
     this.token = grant.json().longValue();
-    ObjectNode renewal = identity();
+    JsonBody renewal = identity();
     this.lease =
         Lease.start(
             calls,
@@ -53,8 +52,8 @@ public final class HeldLock implements AutoCloseable {
             timeout -> calls.attempt(RENEW, renewal, timeout).isPresent());
   }
 
-  private ObjectNode identity() {
-    return RequestJson.object().put("lock", name).put("token", token);
+  private JsonBody identity() {
+    return JsonBody.of("lock", name).and("token", token);
   }
 
   /**
@@ -150,7 +149,7 @@ public final class HeldLock implements AutoCloseable {
     boolean unused = lease.end();
     Call renewal =
         Call.of("POST", RENEW, Call.Kind.SAFE)
-            .json(RequestJson.bytes(identity().put("lease", delay.toString())))
+            .json(identity().and("lease", delay).bytes())
             .expecting(VarveProblem.LOCK_LOST);
     return calls.transport().send(renewal).isSuccess();
   }
@@ -168,8 +167,7 @@ public final class HeldLock implements AutoCloseable {
             timeout -> {
               long leftMs = Math.max(1, delay.minusNanos(calls.nanoTime() - startNanos).toMillis());
               return calls
-                  .attempt(
-                      RENEW, identity().put("lease", Duration.ofMillis(leftMs).toString()), timeout)
+                  .attempt(RENEW, identity().and("lease", Duration.ofMillis(leftMs)), timeout)
                   .isPresent();
             });
   }

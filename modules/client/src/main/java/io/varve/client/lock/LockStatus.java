@@ -1,6 +1,6 @@
 package io.varve.client.lock;
 
-import io.varve.client.internal.CoordinationCalls;
+import io.varve.client.internal.ResponseJson;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +31,8 @@ public record LockStatus(
             ? new VarveLock.Holder(
                 holder.required("owner").stringValue(), holder.required("token").longValue())
             : null,
-        CoordinationCalls.time(holder, "since"),
-        CoordinationCalls.time(holder, "expiresAt"),
+        ResponseJson.timeOrNull(holder, "since"),
+        ResponseJson.timeOrNull(holder, "expiresAt"),
         lock.required("waiters").valueStream().map(JsonNode::stringValue).toList());
   }
 }

@@ -3,9 +3,9 @@ package io.varve.client.lock;
 import io.varve.client.VarveException;
 import io.varve.client.internal.CoordinationCalls;
 import io.varve.client.internal.Internal;
+import io.varve.client.internal.JsonBody;
 import io.varve.client.internal.Lease;
 import io.varve.client.internal.LeaseWait;
-import io.varve.client.internal.RequestJson;
 import io.varve.client.internal.ResponseJson;
 import io.varve.client.internal.http.Call;
 import io.varve.client.internal.http.HttpTransport;
@@ -183,7 +183,7 @@ public final class VarveLock {
    * @throws VarveException if the server refuses the request, or cannot be reached
    */
   public boolean revoke(long token) {
-    byte[] body = RequestJson.bytes(RequestJson.object().put("lock", name).put("token", token));
+    byte[] body = JsonBody.of("lock", name).and("token", token).bytes();
     return calls
         .transport()
         .send(Call.of("POST", "/v1/locks/release", Call.Kind.SAFE).json(body))
@@ -201,9 +201,7 @@ public final class VarveLock {
 
   private Optional<HeldLock> await(long timeoutNanos) throws InterruptedException {
     return new LeaseWait(calls, LeaseWait.Kind.LOCK, name, lease)
-        .await(
-            RequestJson.object().put("owner", owner == null ? ThisProcess.NAME : owner),
-            timeoutNanos)
+        .await(JsonBody.of("owner", owner == null ? ThisProcess.NAME : owner), timeoutNanos)
         .map(grant -> new HeldLock(calls, name, lease, grant));
   }
 

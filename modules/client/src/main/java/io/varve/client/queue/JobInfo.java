@@ -1,7 +1,6 @@
 package io.varve.client.queue;
 
 import io.varve.client.VarveValue;
-import io.varve.client.internal.CoordinationCalls;
 import io.varve.client.internal.ResponseJson;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +44,8 @@ public record JobInfo(
         state,
         job.required("failures").longValue(),
         job.path("error").stringValue(null),
-        state == State.DELAYED || state == State.DEAD ? CoordinationCalls.time(job, "time") : null);
+        state == State.DELAYED || state == State.DEAD
+            ? ResponseJson.timeOrNull(job, "time")
+            : null);
   }
 }

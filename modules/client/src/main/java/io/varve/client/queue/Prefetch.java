@@ -2,16 +2,15 @@ package io.varve.client.queue;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.client.internal.CoordinationCalls;
+import io.varve.client.internal.JsonBody;
 import io.varve.client.internal.LeaseThreads;
 import io.varve.client.internal.LeaseWait;
-import io.varve.client.internal.RequestJson;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The jobs that a consumer has claimed ahead. A consumer whose jobs are short spends half of its
@@ -102,11 +101,10 @@ final class Prefetch {
   }
 
   private void giveBack(LeaseWait.Grant job) {
-    ObjectNode body =
-        RequestJson.object()
-            .put("queue", queue)
-            .put("undelivered", true)
-            .set("receipt", job.json().required("receipt"));
+    JsonBody body =
+        JsonBody.of("queue", queue)
+            .and("undelivered", true)
+            .and("receipt", job.json().required("receipt"));
     boolean unused =
         calls.cleanUp(
             lease, timeout -> calls.attempt("/v1/queues/release", body, timeout).isPresent());

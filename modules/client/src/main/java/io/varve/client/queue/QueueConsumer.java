@@ -3,8 +3,8 @@ package io.varve.client.queue;
 import io.varve.client.VarveException;
 import io.varve.client.internal.BackgroundThreads;
 import io.varve.client.internal.CoordinationCalls;
+import io.varve.client.internal.JsonBody;
 import io.varve.client.internal.LeaseWait;
-import io.varve.client.internal.RequestJson;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -72,7 +72,7 @@ public final class QueueConsumer implements AutoCloseable {
       requireOpen();
       Optional<LeaseWait.Grant> grant =
           wait.await(
-              RequestJson.object().put("limit", prefetch.limit()),
+              JsonBody.of("limit", prefetch.limit()),
               Math.max(0, TimeUnit.NANOSECONDS.convert(timeout)));
       if (!waits.remove(wait)) {
         throw closed(); // close() gives the job back

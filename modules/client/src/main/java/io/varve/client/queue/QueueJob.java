@@ -9,15 +9,14 @@ import io.varve.client.VarveProblem;
 import io.varve.client.VarveTransaction;
 import io.varve.client.VarveValue;
 import io.varve.client.internal.CoordinationCalls;
+import io.varve.client.internal.JsonBody;
 import io.varve.client.internal.Lease;
 import io.varve.client.internal.LeaseWait;
-import io.varve.client.internal.RequestJson;
 import io.varve.client.lock.HeldLock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One delivery of a job from a {@link VarveQueue} to a consumer. The client renews the lease on the
@@ -82,7 +81,7 @@ public final class QueueJob implements AutoCloseable {
     this.job = JobInfo.of(grant.json());
     this.deliveries = grant.json().required("deliveries").longValue();
     this.receipt = grant.json().required("receipt").stringValue();
-    ObjectNode renewal = identity();
+    JsonBody renewal = identity();
     this.lease =
         Lease.start(
             calls,
@@ -92,8 +91,8 @@ public final class QueueJob implements AutoCloseable {
             timeout -> calls.attempt("/v1/queues/renew", renewal, timeout).isPresent());
   }
 
-  private ObjectNode identity() {
-    return RequestJson.object().put("queue", queue).put("receipt", receipt);
+  private JsonBody identity() {
+    return JsonBody.of("queue", queue).and("receipt", receipt);
   }
 
   /** Returns the id that {@link VarveQueue#add} assigned to the job. */
@@ -252,10 +251,10 @@ public final class QueueJob implements AutoCloseable {
     return settle(
         "/v1/queues/fail",
         identity()
-            .put("error", error.toString())
-            .put("maxAttempts", maxAttempts)
-            .put("firstDelay", policy.firstDelay().toString())
-            .put("maxDelay", policy.longestDelay().toString()));
+            .and("error", error)
+            .and("maxAttempts", maxAttempts)
+            .and("firstDelay", policy.firstDelay())
+            .and("maxDelay", policy.longestDelay()));
   }
 
   /**
@@ -286,7 +285,7 @@ public final class QueueJob implements AutoCloseable {
     boolean unused =
         settle(
             "/v1/queues/release",
-            identity().put("delay", (delay.isNegative() ? Duration.ZERO : delay).toString()));
+            identity().and("delay", delay.isNegative() ? Duration.ZERO : delay));
   }
 
   /**
@@ -307,7 +306,7 @@ public final class QueueJob implements AutoCloseable {
   }
 
   /** Ends the delivery with this call. Returns false if the delivery had certainly ended before. */
-  private boolean settle(String path, ObjectNode body) {
+  private boolean settle(String path, JsonBody body) {
     if (isSettled.getAndSet(true)) {
       return false;
     }

@@ -1,6 +1,6 @@
 package io.varve.client.queue;
 
-import io.varve.client.internal.CoordinationCalls;
+import io.varve.client.internal.ResponseJson;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -28,6 +28,6 @@ public record QueueStatus(
         queue.required("running").longValue(),
         queue.required("delayed").longValue(),
         queue.required("dead").longValue(),
-        CoordinationCalls.time(queue, "oldest"));
+        ResponseJson.timeOrNull(queue, "oldest"));
   }
 }

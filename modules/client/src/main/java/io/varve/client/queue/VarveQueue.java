@@ -5,8 +5,8 @@ import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
 import io.varve.client.internal.CoordinationCalls;
 import io.varve.client.internal.Internal;
+import io.varve.client.internal.JsonBody;
 import io.varve.client.internal.Lease;
-import io.varve.client.internal.RequestJson;
 import io.varve.client.internal.RequestPaths;
 import io.varve.client.internal.ResponseJson;
 import io.varve.client.internal.http.Call;
@@ -159,9 +159,7 @@ public final class VarveQueue {
 
   private boolean change(String path, String id) {
     calls.transport().beforeWrite();
-    Call call =
-        Call.write("POST", path)
-            .json(RequestJson.bytes(RequestJson.object().put("queue", name).put("id", id)));
+    Call call = Call.write("POST", path).json(JsonBody.of("queue", name).and("id", id).bytes());
     return calls.transport().send(call).read(json -> ResponseJson.isTrue(json, "done"));
   }
 
@@ -173,14 +171,7 @@ public final class VarveQueue {
    *     may already have been requeued
    */
   public long requeueAll() {
-    calls.transport().beforeWrite();
-    Call call =
-        Call.of("POST", "/v1/queues/requeue-all", Call.Kind.UNKEYED)
-            .json(RequestJson.member("queue", name));
-    return calls
-        .transport()
-        .sendUnkeyed(call, REQUEUE_TIMEOUT)
-        .read(json -> json.required("requeued").longValue());
+    return changeMany("/v1/queues/requeue-all", JsonBody.of("queue", name), "requeued");
   }
 
   /**
@@ -207,14 +198,17 @@ public final class VarveQueue {
   }
 
   private long takeBackBy(String field, String value) {
+    return changeMany("/v1/queues/take-back", JsonBody.of("queue", name).and(field, value), "jobs");
+  }
+
+  /** Returns the number of changed jobs, which the response has in its member {@code count}. */
+  private long changeMany(String path, JsonBody body, String count) {
     calls.transport().beforeWrite();
-    Call call =
-        Call.of("POST", "/v1/queues/take-back", Call.Kind.UNKEYED)
-            .json(RequestJson.bytes(RequestJson.object().put("queue", name).put(field, value)));
+    Call call = Call.of("POST", path, Call.Kind.UNKEYED).json(body.bytes());
     return calls
         .transport()
         .sendUnkeyed(call, REQUEUE_TIMEOUT)
-        .read(json -> json.required("jobs").longValue());
+        .read(json -> ResponseJson.number(json, count));
   }
 
   /**

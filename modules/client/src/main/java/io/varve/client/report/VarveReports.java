@@ -3,7 +3,7 @@ package io.varve.client.report;
 import io.varve.client.VarveScan;
 import io.varve.client.internal.Internal;
 import io.varve.client.internal.JsonBinding;
-import io.varve.client.internal.RequestJson;
+import io.varve.client.internal.JsonBody;
 import io.varve.client.internal.RequestPaths;
 import io.varve.client.internal.ResponseJson;
 import io.varve.client.internal.http.Call;
@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Sends and lists the reports of instances. Reports make no history, and need only the right to
@@ -55,16 +54,14 @@ public final class VarveReports {
    * anyway.
    */
   public void send(VarveReport report) {
-    ObjectNode json =
-        RequestJson.object()
-            .put("instance", report.instance())
-            .put("state", report.state().name())
-            .put("revision", report.revision())
-            .put("appliedRevision", report.appliedRevision())
-            .put("reason", report.reason());
+    JsonBody json =
+        JsonBody.of("instance", report.instance())
+            .and("state", report.state())
+            .and("revision", report.revision())
+            .and("appliedRevision", report.appliedRevision())
+            .and("reason", report.reason());
     report.prefixes().forEach(json.putArray("prefixes")::add);
-    transport.send(
-        Call.of("POST", PATH, Call.Kind.ONCE).json(RequestJson.bytes(json)), VarveReport.INTERVAL);
+    transport.send(Call.of("POST", PATH, Call.Kind.ONCE).json(json.bytes()), VarveReport.INTERVAL);
   }
 
   /**

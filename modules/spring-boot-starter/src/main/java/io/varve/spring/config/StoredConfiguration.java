@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  * Used by one thread at a time. Reads throw {@link VarveException}.
  */
 final class StoredConfiguration implements AutoCloseable {
-  private static final TransactionOptions READ_ONLY =
-      new TransactionOptions(null, true, null, null, null);
 
   private final Map<String, List<VarveEntry>> present = new TreeMap<>();
   private final Set<String> forbidden = new TreeSet<>();
@@ -120,7 +118,7 @@ final class StoredConfiguration implements AutoCloseable {
 
   private VarveTransaction snapshot() {
     if (snapshot == null) {
-      snapshot = client().begin(READ_ONLY);
+      snapshot = client().begin(TransactionOptions.reading());
       revision = snapshot.snapshotRevision();
     }
     return snapshot;
