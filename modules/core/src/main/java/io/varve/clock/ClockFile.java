@@ -43,8 +43,8 @@ final class ClockFile {
 
   private final Path file;
 
-  /** The gaps that were in doubt at the start, the oldest first. */
-  private final List<ClockGap> gaps;
+  /** The gaps that were in doubt at the last jump, the oldest first. Read without a lock. */
+  private volatile List<ClockGap> gaps;
 
   @GuardedBy("this")
   private long nextWriteMs;
@@ -54,6 +54,13 @@ final class ClockFile {
     file = dataDirectory.resolve(NAME);
     List<ClockGap> found = new ArrayList<>(read(file));
     long ranMs = found.isEmpty() ? lastSyncMs(dataDirectory, nowMs) : found.removeLast().sinceMs();
+    gaps = found;
+    noteJump(ranMs, nowMs);
+  }
+
+  /** Records that the clock has gone from {@code ranMs} to {@code nowMs}, in either direction. */
+  synchronized void noteJump(long ranMs, long nowMs) {
+    List<ClockGap> found = new ArrayList<>(gaps);
     while (!found.isEmpty() && found.getLast().untilMs() > nowMs) {
       ranMs = found.removeLast().sinceMs(); // the clock was ahead, and has been set back
     }
@@ -62,13 +69,14 @@ final class ClockFile {
       log.atLevel(nowMs - ranMs > ClockGap.DOUBT.toMillis() ? Level.WARN : Level.INFO)
           .log(
               "The store last ran at {}, and the clock now shows {}. If the clock is ahead, correct"
-                  + " it and restart. Keys that became due in between are deleted within 10"
-                  + " minutes, and holds and history within 24 hours; see \"Clocks\" in"
+                  + " it and restart. Keys and jobs that became due in between wait for up to 10"
+                  + " minutes, and holds and history for 24 hours; see \"Clocks\" in"
                   + " docs/operate/operations.md",
               Instant.ofEpochMilli(ranMs),
               Instant.ofEpochMilli(nowMs));
     }
     gaps = found.stream().filter(gap -> gap.isInDoubt(ClockGap.DOUBT, nowMs)).toList();
+    nextWriteMs = 0;
   }
 
   /** Returns the lines of the file, or none if it is missing or damaged. */
@@ -101,9 +109,10 @@ final class ClockFile {
 
   /** Returns one gap that covers all gaps in doubt. */
   ClockGap gap(Duration doubt, LongSupplier nowMs) {
-    for (ClockGap gap : gaps) {
+    List<ClockGap> known = gaps;
+    for (ClockGap gap : known) {
       if (gap.isInDoubt(doubt, nowMs.getAsLong())) {
-        return new ClockGap(gap.sinceMs(), gaps.getLast().untilMs());
+        return new ClockGap(gap.sinceMs(), known.getLast().untilMs());
       }
     }
     return ClockGap.NONE;

@@ -133,7 +133,12 @@ public final class StoreClock implements InstantSource {
       if (Math.abs(origin - last.originMicros - confirmedOffsetMs * MICROS_PER_MS) > STEP_MICROS) {
         return false;
       }
-      last = new Adjustment(uptimeMicros(), origin, origin);
+      long uptime = uptimeMicros();
+      if (file != null) { // before the step, so that nothing expires in between
+        file.noteJump(
+            (last.originMicros + uptime) / MICROS_PER_MS, (origin + uptime) / MICROS_PER_MS);
+      }
+      last = new Adjustment(uptime, origin, origin);
       return true;
     } finally {
       adjusting.unlock();

@@ -78,6 +78,19 @@ final class ClockGapTest {
   }
 
   @Test
+  void step_beginsAGap_andAStepBackEndsIt() {
+    StoreClock clock = startAt(0);
+
+    system = Instant.ofEpochMilli(at(1000));
+    assertThat(clock.stepToSystem(clock.offsetMs())).isTrue();
+    assertThat(clock.gap(ClockGap.DOUBT)).isEqualTo(new ClockGap(at(0), at(1000)));
+
+    system = FIRST;
+    assertThat(clock.stepToSystem(clock.offsetMs())).isTrue();
+    assertThat(clock.gap(ClockGap.DOUBT)).isEqualTo(ClockGap.NONE);
+  }
+
+  @Test
   void frequentStarts_doNotKeepTheFirstGap() {
     for (int hours = 0; hours < 100; hours += 10) {
       var _ = startAt(hours);
