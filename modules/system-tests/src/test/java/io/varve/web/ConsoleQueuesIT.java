@@ -30,7 +30,9 @@ import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.TestPropertySource;
 
-/** Shows the locks and queues of the Java client in a real browser, to a token with prefixes. */
+/**
+ * Shows the locks, queues and usage of the Java client in a real browser, to a token with prefixes.
+ */
 @VarveServer
 @DirtiesContext
 @TestPropertySource(
@@ -87,6 +89,33 @@ final class ConsoleQueuesIT {
   private static List<String> cellsOf(String table) {
     String row = browser.find("[aria-label=" + table + "] tbody tr").getDomProperty("innerText");
     return Stream.of(Objects.requireNonNull(row).split("\t", -1)).map(String::strip).toList();
+  }
+
+  @Test
+  void usage_listsTheReadableFolders_theLargestFirst_andOpensThem() {
+    try (VarveClient client = connect()) {
+      client.put("shop/sizes/large/a", "x".repeat(3000));
+      client.put("shop/sizes/large/b", "x".repeat(3000));
+      client.put("shop/sizes/small", "x");
+      client.put("hidden/key", "x");
+      open("#usage?prefix=shop/sizes/");
+      browser.awaitText("Total");
+      assertThat(cellsOf("'Size by folder'")).startsWith("large/", "2").endsWith("0", "0 B");
+
+      VarveQueue queue = client.queue("shop/sizes/large/mail");
+      String job = queue.add(VarveValue.text("x".repeat(9000)));
+      browser.click("large/");
+      browser.awaitText("mail");
+      assertThat(cellsOf("'Size by folder'")).startsWith("mail", "0", "0 B", "0 B", "1");
+      assertThat(queue.cancel(job)).isTrue();
+    }
+
+    browser.click("Up");
+    browser.awaitText("small");
+    open("#usage");
+    browser.awaitText("Total");
+    assertThat(browser.text()).contains("shop/").doesNotContain("hidden/");
+    browser.assertAccessible("usage");
   }
 
   @Test
