@@ -5,7 +5,7 @@
 #
 # Every node answers every request: http://localhost:8081, 8082 and 8083. There is no authentication, so the ports are
 # published on loopback only.
-# The name of the project is part of the names of its volumes, so it stays as in version 0.2.0.
+# The name of the project is part of the names of its volumes, so another name would start an empty cluster.
 name: varve-group
 
 x-node: &node

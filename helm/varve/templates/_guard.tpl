@@ -27,20 +27,6 @@ Each message names the remedy. Under "helm template" lookup finds nothing, so no
 
 {{- define "varve.guard.identity" -}}
 {{- $was := (lookup "v1" "ConfigMap" .Release.Namespace (include "varve.identityName" .)).data | default dict -}}
-{{- /* Chart 0.2.0 made no such ConfigMap. */ -}}
-{{- range ternary (list) (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items (not (empty $was)) -}}
-{{- $labels := .metadata.labels | default dict -}}
-{{- if and (eq (get $labels "app.kubernetes.io/instance") $.Release.Name) (hasPrefix "varve-" (get $labels "helm.sh/chart")) (eq (get $labels "app.kubernetes.io/component") "server") -}}
-{{- $was = dict "statefulSet" .metadata.name "name" (get $labels "app.kubernetes.io/name") "volume" "a claim for each pod" -}}
-{{- range .spec.template.spec.volumes -}}
-{{- if and (eq .name "data") .persistentVolumeClaim -}}
-{{- $_ := set $was "volume" (printf "the claim %s" .persistentVolumeClaim.claimName) -}}
-{{- else if eq .name "data" -}}
-{{- $_ := set $was "volume" "an emptyDir" -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
 {{- $is := include "varve.identity" . | fromYaml -}}
 {{- if not $was -}}
 {{- else if ne $was.statefulSet $is.statefulSet -}}
@@ -168,15 +154,13 @@ A pod that has only begun to terminate is still ready, and counts: the next pod 
 {{- end -}}
 {{- end -}}
 
-{{/* A replaced node must be able to reach the others. Pods of chart 0.2.0 have the volume "ca" only with tls.enabled. */}}
+{{/* A replaced node must be able to reach the others. */}}
 {{- define "varve.guard.transport" -}}
 {{- range $name, $pod := .pods -}}
 {{- $authority := "" -}}
 {{- range $pod.spec.volumes }}{{ if eq .name "ca" }}{{ $authority = .secret.secretName }}{{ end }}{{ end -}}
-{{- $https := not (empty $authority) -}}
-{{- with dig "metadata" "annotations" "varve/settings" "" $pod -}}
-{{- $https = not (empty (dig "server" "ssl" "bundle" "" (fromYaml .))) -}}
-{{- end -}}
+{{- $settings := dig "metadata" "annotations" "varve/settings" "" $pod | fromYaml -}}
+{{- $https := not (empty (dig "server" "ssl" "bundle" "" $settings)) -}}
 {{- if or (ne $authority (include "varve.caSecret" $.root)) (ne $https $.root.Values.tls.enabled) -}}
 {{- fail (printf "These values change tls.enabled or the certificate authority, so a replaced pod could not reach %s. Upgrade with --set updateStrategy=OnDelete, and then restart all pods at once: kubectl -n %s delete pod -l app.kubernetes.io/instance=%s,app.kubernetes.io/component=server" $name $.root.Release.Namespace $.root.Release.Name) -}}
 {{- end -}}

@@ -412,26 +412,6 @@ final class ChartApiServerIT {
     release.apply(THREE, https);
   }
 
-  /**
-   * It has neither ConfigMap, its pods have no checksum, and without TLS they have no authority.
-   */
-  @Test
-  void unsafeUpgrade_fromChart020_isRefused() throws Exception {
-    Release release = running("earlier", THREE);
-    release.delete("ConfigMap", "varve-members");
-    release.delete("ConfigMap", "varve-varve-identity");
-    for (String name : List.of("varve-0", "varve-1", "varve-2")) {
-      String pod =
-          Release.pod(name, template(release)).replace("checksum/template", "checksum/config");
-      release.delete("Pod", name);
-      release.create("Pod", pod.replace("\"ca\"", "\"other\""));
-    }
-    release.assertRefused("rename the StatefulSet", THREE, "fullnameOverride=other");
-    release.assertRefused("Upgrade with replicaCount=3 first");
-    release.assertRefused("restart all pods at once", THREE);
-    release.apply(THREE, ON_DELETE);
-  }
-
   @Test
   void rollback_toASingleStoreWithOtherSettings_isRefused() throws Exception {
     Release release = running("rollback");
