@@ -1,6 +1,6 @@
 package io.varve.cli;
 
-import io.varve.cli.formats.QueueMigration;
+import io.varve.cli.migration.QueueMigration;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
@@ -91,8 +91,8 @@ final class QueueCommands {
   @Command(
       name = "queue",
       description =
-          "Lists, adds, requeues, cancels and takes back the jobs of a queue. migrate moves the"
-              + " jobs of version 0.4.0 into it.",
+          "Lists, adds, requeues, cancels and takes back the jobs of a queue. "
+              + QueueMigration.HELP,
       customSynopsis = {
         "varve queue [OPTIONS] jobs|dead NAME [--limit N]",
         "       varve queue [OPTIONS] add NAME VALUE...",
@@ -197,12 +197,9 @@ final class QueueCommands {
         JsonFields.of("jobs", result.jobs())
             .and("deadLetters", result.deadLetters())
             .and("claimed", result.claimed()));
-    if (result.claimed() > 0) {
-      context.tell(
-          "Claimed jobs were not moved. Stop the workers of version 0.4.0, and run this command"
-              + " again when their leases have expired.");
-    } else if (result.jobs() + result.deadLetters() == 0) {
-      context.tell("Found no job of version 0.4.0 under this name.");
+    String notice = result.notice();
+    if (notice != null) {
+      context.tell(notice);
     }
     return result.claimed() == 0 ? ExitCode.OK : ExitCode.CONFLICT;
   }

@@ -1,4 +1,4 @@
-package io.varve.cli.formats;
+package io.varve.cli.migration;
 
 import io.varve.client.ConditionalTransaction;
 import io.varve.client.VarveClient;
@@ -24,6 +24,9 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class QueueMigration {
 
+  /** The sentence about this command in the help of {@code varve queue}. */
+  public static final String HELP = "migrate moves the jobs of version 0.4.0 into it.";
+
   /** The value of a claim that stood for a delay. */
   private static final String DELAYED = "delayed";
 
@@ -35,7 +38,16 @@ public final class QueueMigration {
    * The numbers of jobs and dead letters that were moved, and of jobs that were left to their
    * workers.
    */
-  public record Result(long jobs, long deadLetters, long claimed) {}
+  public record Result(long jobs, long deadLetters, long claimed) {
+    /** Returns what the user must know besides the numbers, or null. */
+    public @Nullable String notice() {
+      if (claimed > 0) {
+        return "Claimed jobs were not moved. Stop the workers of version 0.4.0, and run this"
+            + " command again when their leases have expired.";
+      }
+      return jobs + deadLetters == 0 ? "Found no job of version 0.4.0 under this name." : null;
+    }
+  }
 
   public QueueMigration(VarveClient client, String queue, InstantSource clock) {
     this.clock = clock;
