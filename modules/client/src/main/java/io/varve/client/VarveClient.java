@@ -694,7 +694,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   /**
    * Returns the first ten queues whose names lie in a range, for a notice after a copy or a revert
    * of that range, which leaves their jobs out. The result is empty if the server refuses the
-   * request, as version 0.4.0 does.
+   * request.
    */
   public List<String> queuesLeftOutOf(VarveScan range) {
     return new CoordinationCalls(transport).firstQueuesIn(range);

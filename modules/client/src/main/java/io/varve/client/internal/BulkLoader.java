@@ -36,12 +36,7 @@ public final class BulkLoader {
    * The client asks for the response after the body, because nginx stops forwarding a request
    * whose response has begun.
    *
-   * An older server reports every chunk while it reads the request, but the client reads the
-   * response only after it has sent the whole request. If the reports filled the network buffers,
-   * the server and the client would wait for each other. A load is therefore sent as several
-   * requests, each with a response of a few hundred lines at most.
-   *
-   * The size of a request is limited too, because a server that ends a load early must still read
+   * A load is sent as several requests of limited size, because a server that ends a load early must still read
    * the request to its end. If the server closed the connection earlier, its response would be
    * lost. A refusal at the start arrives immediately, because the body is sent only when the server
    * asks for it.

@@ -30,10 +30,7 @@ final class RequestSharing {
    */
   static final Duration PERMIT_TIME = Duration.ofMillis(5);
 
-  /**
-   * How long calls are sent separately after a proxy or an older server has refused a shared
-   * request.
-   */
+  /** How long calls are sent separately after a proxy has refused a shared request. */
   private static final Duration PAUSE = Duration.ofMinutes(1);
 
   private final HttpSender sender;

@@ -75,13 +75,7 @@ public final class TransportFailures {
    * Returns the exception for a write that was not sent, since the request for a client id failed.
    */
   static VarveException noClientId(String what, VarveException failure) {
-    VarveProblem problem = failure.problem();
-    String detail = problem.detail().replace("POST /v1/clients", what);
-    if (problem.code().equals("NOT_FOUND")) {
-      detail =
-          what + " was not sent: the server is older than 0.4.0. Upgrade it before its clients.";
-    }
-    return notSent(detail, failure);
+    return notSent(failure.problem().detail().replace("POST /v1/clients", what), failure);
   }
 
   /** Returns the exception for a write that was not sent, since a fence before it failed. */

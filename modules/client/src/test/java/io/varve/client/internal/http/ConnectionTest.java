@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.client.ForwardProxy;
-import io.varve.client.PutResult;
 import io.varve.client.RawServer;
 import io.varve.client.RetryPolicy;
 import io.varve.client.UnknownOutcomeException;
@@ -222,19 +221,6 @@ final class ConnectionTest {
       assertThat(call.get()).isEqualTo("v");
       assertThat(proxy.firstLines()).containsExactly("GET " + server.uri() + "/v1/kv/k HTTP/1.1");
     }
-  }
-
-  @Test
-  void serverWithoutClientIds_isNamedAsTooOld() throws Exception {
-    Future<PutResult> call = threads.submit(() -> client.put("k", "v"));
-    Socket connection = server.accept();
-    assertThat(readHead(connection)).startsWith("POST /v1/clients");
-    respond(connection, 404, "{\"code\":\"NOT_FOUND\"}", "Content-Type: application/problem+json");
-
-    assertThatThrownBy(call::get)
-        .cause()
-        .isExactlyInstanceOf(VarveException.class)
-        .hasMessageContaining("older than 0.4.0");
   }
 
   /** Which connection gets a request, and when connections leave the pool. */
