@@ -99,19 +99,13 @@ final class StartFailureIT {
   }
 
   @Test
-  void invalidAndRemovedSettings_areBothReported(CapturedOutput output) {
+  void invalidSetting_isReported(CapturedOutput output) {
     Throwable failure =
         catchThrowable(
-            () ->
-                start(
-                        temp.resolve("unused"),
-                        "--varve.memtable.max-bytes=32MB",
-                        "--varve.overlay.max-bytes=1GB")
-                    .close());
+            () -> start(temp.resolve("unused"), "--varve.memtable.max-bytes=32MB").close());
     assertThat(failure).isNotNull();
     assertThat(output.getAll())
         .contains("APPLICATION FAILED TO START")
-        .containsOnlyOnce("The setting varve.overlay.max-bytes no longer exists")
         .contains("'varve.memtable.max-bytes'")
         .contains("It must be above varve.flush.max-bytes");
   }

@@ -3,22 +3,16 @@ package io.varve.config.settings;
 import io.varve.config.settings.binding.KnownSettings;
 import io.varve.config.settings.binding.RawSetting;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.util.unit.DataSize;
 
-/**
- * Refuses to start if a setting below {@code varve} is unknown or lacks a unit. Also warns about
- * {@link RemovedSettings}.
- */
+/** Refuses to start if a setting below {@code varve} is unknown or lacks a unit. */
 public final class SettingsCheck {
   /** Variables of the command line, the launchers, the chart and the examples. */
   private static final Set<String> TOOL_VARIABLES =
@@ -41,8 +35,6 @@ public final class SettingsCheck {
   /** The prefix of the Spring Boot starter's settings, which may share a file with a server's. */
   private static final String CLIENT_PREFIX = "varve.client";
 
-  private static final Logger log = LoggerFactory.getLogger(SettingsCheck.class);
-
   private final List<Class<? extends Record>> withoutEvm;
   private final Supplier<List<Class<? extends Record>>> allRecords;
   private final Duration maxDuration;
@@ -63,8 +55,7 @@ public final class SettingsCheck {
   }
 
   /**
-   * Throws {@link FailureAnalyzedException} for the first setting that is wrong. Logs one line for
-   * each removed setting.
+   * Throws {@link FailureAnalyzedException} for the first setting that is wrong.
    *
    * @param ownsProcess false if the server runs in another program's JVM, whose system properties
    *     are not checked
@@ -73,7 +64,6 @@ public final class SettingsCheck {
     List<RawSetting> all = RawSetting.in(environment.getPropertySources());
     boolean namesEvm = all.stream().anyMatch(written -> written.isAtOrBelow("varve.evm"));
     KnownSettings known = new KnownSettings(namesEvm ? allRecords.get() : withoutEvm);
-    Set<String> warnings = new HashSet<>();
     for (RawSetting written : all) {
       if (!isServerSetting(written, ownsProcess)) {
         continue;
@@ -82,25 +72,12 @@ public final class SettingsCheck {
       if (type == Duration.class || type == DataSize.class) {
         checkAmount(written.name(), environment.resolvePlaceholders(written.text()).strip(), type);
       } else if (!known.contains(written) && !isPlaceholder(written, all)) {
-        String warning = RemovedSettings.warning(written);
-        if (warning == null) {
-          throw refusal(written);
-        }
-        if (warnings.add(warning)) {
-          log.warn(warning);
-        }
+        throw refusal(written);
       }
     }
   }
 
   private FailureAnalyzedException refusal(RawSetting unknown) {
-    String remedy = RemovedSettings.remedy(unknown);
-    if (remedy != null) {
-      return new FailureAnalyzedException(
-          "The setting %s no longer exists, and it would be unsafe to ignore it."
-              .formatted(unknown.name()),
-          remedy);
-    }
     return new FailureAnalyzedException(
         new KnownSettings(allRecords.get()).describeUnknown(unknown),
         "Correct or remove it. All settings are in docs/reference/settings.md.");

@@ -94,6 +94,14 @@ final class SettingsCheckPostProcessorTest {
     assertRefused("The setting " + name + " is 30, without a unit.", name + "=${AMOUNT:30}");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"varve.transaction.max-active", "varve.sync.west.url", "VARVE_PAGE_LEASE"})
+  void settingOfAnEarlierRelease_isRefused(String name) {
+    assertThatThrownBy(() -> check(environment(name + "=1")))
+        .hasMessageContaining(name + " is not known");
+  }
+
   @Test
   void durationThatWouldOverflow_isRefused() {
     assertRefused(
