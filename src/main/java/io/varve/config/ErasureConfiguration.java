@@ -62,10 +62,6 @@ final class ErasureConfiguration {
   }
 
   private record ClusterErasures(ClusterNode node) implements ErasureJob.Cluster {
-    @Override
-    public void requireSupport() {
-      node.eraser().requireSupport();
-    }
 
     @Override
     public boolean purge(long revision) {

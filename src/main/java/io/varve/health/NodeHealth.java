@@ -77,6 +77,7 @@ public final class NodeHealth implements HealthIndicator {
     List<String> problems =
         Stream.of(
                 Stream.ofNullable(outage),
+                cluster == null ? Stream.<String>empty() : cluster.refusals().stream(),
                 Stream.ofNullable(writeProblem()),
                 Stream.ofNullable(backupProblem()),
                 memberProblems(),

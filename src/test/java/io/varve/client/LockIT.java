@@ -236,23 +236,6 @@ final class LockIT {
   }
 
   @Test
-  void acquire_isRefusedWhileAnOldClientHasALease() {
-    VarveLock lock = lock("old");
-    long oldToken =
-        varve
-            .run(
-                ConditionalTransaction.of(
-                    VarveOperation.append(
-                        lock.name() + "/_leases/",
-                        VarveValue.text("id owner").expiringAfter(LONG_LEASE))))
-            .revision();
-    assertThatThrownBy(lock::tryAcquire).hasMessageContaining("0.4.0");
-
-    varve.deleteRange(VarveScan.prefix(lock.name() + "/"));
-    assertThat(lock.tryAcquire().orElseThrow().token()).isGreaterThan(oldToken);
-  }
-
-  @Test
   void releaseAfter_worksInAnInterruptedThread() throws InterruptedException {
     HeldLock held = lock("at-least").acquire();
     Thread.currentThread().interrupt();

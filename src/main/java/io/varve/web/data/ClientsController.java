@@ -2,7 +2,6 @@ package io.varve.web.data;
 
 import io.swagger.v3.oas.annotations.Hidden;
 import io.varve.store.MvccTransactionManager;
-import io.varve.txn.IdempotentRequests;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.http.PostJson;
@@ -41,12 +40,13 @@ final class ClientsController {
     Duration wanted =
         FieldValidation.duration("ttl", Objects.requireNonNullElse(body.ttl(), ""), "PT10M");
     long ttlMs = (wanted.compareTo(maxTtl) < 0 ? wanted : maxTtl).toMillis();
-    IdempotentRequests requests = transactions.idempotentRequests();
-    long expiresAtMs = requests.table().timeMs() + ttlMs;
-    var id = new ClientId(transactions.storeId(), expiresAtMs, random.nextLong(), null);
-    if (requests.canBindClientIds()) {
-      id = id.boundTo(request.caller().principal().id());
-    }
+    long expiresAtMs = transactions.idempotentRequests().table().timeMs() + ttlMs;
+    var id =
+        ClientId.of(
+            transactions.storeId(),
+            expiresAtMs,
+            random.nextLong(),
+            request.caller().principal().id());
     return new ClientResponse(id.text(), ttlMs);
   }
 }

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param expiresAtMs when calls with this id stop being run, in milliseconds since 1970
  * @param nonce random bits that tell clients apart
- * @param callerHash identifies the only caller who may use the id; null in the form of version
- *     0.4.0, which any caller may use
+ * @param callerHash identifies the only caller who may use the id; null in an id of 48 digits,
+ *     which a client may still have from before an upgrade, and which any caller may use
  */
 public record ClientId(StoreId store, long expiresAtMs, long nonce, @Nullable Long callerHash) {
   private static final int DIGITS = 16;
 
-  /** Returns a copy of this id that only the given caller may use. */
-  public ClientId boundTo(String callerId) {
+  /** Returns an id that only the given caller may use. */
+  public static ClientId of(StoreId store, long expiresAtMs, long nonce, String callerId) {
     return new ClientId(store, expiresAtMs, nonce, hashOf(callerId));
   }
 

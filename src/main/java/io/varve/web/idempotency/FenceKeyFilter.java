@@ -20,9 +20,6 @@ import org.springframework.stereotype.Component;
  */
 @Component
 public final class FenceKeyFilter implements ApiFilter {
-  /**
-   * The name lacks the prefix {@code Varve-}, because a node of 0.4.0 would refuse such a header.
-   */
   private static final String HEADER = "Fence-Key";
 
   private final MvccTransactionManager transactions;

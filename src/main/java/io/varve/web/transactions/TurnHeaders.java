@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * docs/reference/client-protocol.md.
  */
 final class TurnHeaders {
-  // The names lack the prefix "Varve-", because older servers refuse unknown headers with that
-  // prefix.
   private static final String KEY = "Turn-Key";
   private static final String WAIT = "Turn-Wait";
 

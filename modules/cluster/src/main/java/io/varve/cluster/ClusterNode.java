@@ -9,6 +9,7 @@ import io.varve.cluster.consistency.ReadBarrier;
 import io.varve.cluster.control.ControlSettings;
 import io.varve.cluster.control.Event;
 import io.varve.cluster.control.NodeStatus;
+import io.varve.cluster.migration.FormatGate;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.ClusterStatus;
 import io.varve.cluster.model.Handshake;
@@ -91,7 +92,8 @@ public final class ClusterNode implements AutoCloseable {
    * match the cluster, and {@code STORAGE_IO} if the disk fails.
    */
   public void start(StoreManager sessions) {
-    PeerClient peerClient = new PeerClient(settings, clock);
+    var gate = new FormatGate(() -> sessions.latest().store().formatVersion());
+    PeerClient peerClient = new PeerClient(settings, clock, gate::required);
     if (peerClient.isIdTaken("")) {
       throw StoreErrors.unavailable(NodeWorker.duplicateIdMessage(settings));
     }
@@ -99,8 +101,8 @@ public final class ClusterNode implements AutoCloseable {
     var files = new BootstrapFiles(settings.directory());
     boolean hasOwnData = store.position().hasStandaloneData();
     observer.setFounder(files.isFounder());
-    NodeParts parts = assemble(peerClient, files);
-    store.setMemberReports(parts.failover());
+    NodeParts parts = assemble(peerClient, files, gate);
+    store.setRetentionCheck(parts.failover()::membersAgreeOnRetention);
     store.quarantine().onChange(loop::wake);
     store.divergence().onFound(loop::wake);
     parts.peers().onRefusal(loop::wake);
@@ -117,12 +119,13 @@ public final class ClusterNode implements AutoCloseable {
     serve(parts, worker);
   }
 
-  private NodeParts assemble(PeerClient peerClient, BootstrapFiles files) {
+  private NodeParts assemble(PeerClient peerClient, BootstrapFiles files, FormatGate gate) {
     var divergence = new DivergenceCheck(store, settings.electionTimeout());
     var node =
         new LocalRaftServer(
             settings, () -> new RaftStateMachine(store, observer, files::isFounder), divergence);
     var peers = new PeerRegistry(node.id(), peerClient, node::reconnect);
+    node.refuse(peers::isOutdated);
     divergence.start(peers);
     var monitor = new ClusterMonitor(settings, node, peers, store, loop::status);
     LongSupplier appliedTerm = () -> store.position().applied().entry().getTerm();
@@ -139,7 +142,8 @@ public final class ClusterNode implements AutoCloseable {
         new ReadBarrier(
             store, index, divergence, () -> !state().isOutOfService() && monitor.isCaughtUp()),
         new ConsistencyChecker(settings, store, peerClient, node, engine),
-        new RaftLogEraser(node, peers, store));
+        new RaftLogEraser(node, peers, store),
+        gate);
   }
 
   /** Responds to the other nodes from now on. */
@@ -272,10 +276,15 @@ public final class ClusterNode implements AutoCloseable {
   public List<String> failoverProblems() {
     NodeParts now = running;
     String awaited = awaited();
-    if (awaited != null) {
-      return List.of(awaited);
-    }
-    return now == null ? List.of() : now.failover().problems();
+    List<String> problems =
+        awaited != null ? List.of(awaited) : now == null ? List.of() : now.failover().problems();
+    return Stream.concat(refusals().stream(), problems.stream()).toList();
+  }
+
+  /** Returns those {@link #failoverProblems} that are members with too old a version. */
+  public List<String> refusals() {
+    NodeParts now = running;
+    return now == null ? List.of() : now.peers().refusals();
   }
 
   /** Returns those {@link #failoverProblems} that are settings in which the nodes differ. */
@@ -397,7 +406,7 @@ public final class ClusterNode implements AutoCloseable {
 
   /** Whether {@link #forward} can bring calls of the HTTP API to the node {@code id}. */
   public boolean takesHttpCalls(String id) {
-    return running().peers().takesHttpCalls(id);
+    return running().peers().responds(id);
   }
 
   /** Returns the service for the calls that other members {@link #forward}. */

@@ -124,6 +124,7 @@ final class NodeObserver implements RaftStateMachine.Listener {
       case NEEDS_REPAIR -> store.quarantine().needsRepair();
       case QUARANTINED -> store.quarantine().isActive();
       case STORE_CLOSED -> store.quarantine().isClosed();
+      case OUTNUMBERED -> !parts.peers().reachesMajority() && !parts.peers().refusals().isEmpty();
       case DIVERGED -> store.divergence().isFound();
     };
   }

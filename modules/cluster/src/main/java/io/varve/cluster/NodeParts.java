@@ -3,6 +3,7 @@ package io.varve.cluster;
 import io.varve.clock.StoreClock;
 import io.varve.cluster.consistency.ConsistencyChecker;
 import io.varve.cluster.consistency.ReadBarrier;
+import io.varve.cluster.migration.FormatGate;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.peer.PeerClient;
 import io.varve.cluster.peer.PeerRegistry;
@@ -24,4 +25,5 @@ record NodeParts(
     FailoverCheck failover,
     ReadBarrier reads,
     ConsistencyChecker consistency,
-    RaftLogEraser eraser) {}
+    RaftLogEraser eraser,
+    FormatGate gate) {}

@@ -7,6 +7,7 @@ import io.varve.cluster.consistency.StoreRepair;
 import io.varve.cluster.control.Action;
 import io.varve.cluster.control.NodeStatus;
 import io.varve.cluster.control.Outcome;
+import io.varve.cluster.migration.VersionCheck.OutdatedException;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.Handshake;
 import io.varve.cluster.model.Member;
@@ -17,6 +18,7 @@ import io.varve.cluster.proto.PeerCall;
 import io.varve.cluster.raft.BootstrapFiles;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.raft.MemberLocator;
+import io.varve.cluster.raft.RaftEntry;
 import io.varve.cluster.raft.RaftSampler;
 import io.varve.cluster.replica.AppliedIndex;
 import io.varve.cluster.replica.DivergenceMarker;
@@ -75,7 +77,8 @@ final class NodeWorker {
       case Action.Survey(var nodes) -> survey(nodes);
       case Action.RememberCluster(var nodeIds) -> done(() -> files.setAwaited(nodeIds));
       case Action.Inspect(Member member) -> inspect(member);
-      case Action.AddMember(long term, var candidate) -> inTerm(term, () -> add(term, candidate));
+      case Action.AddMember(long term, var candidate) ->
+          inTerm(term, () -> parts.gate().whileAdding(() -> add(term, candidate)));
       case Action.RemoveMember(long term, String id) -> inTerm(term, () -> remove(id));
       case Action.Lead(long term) -> done(() -> lead(term));
       case Action.Transfer(long term, String id) -> inTerm(term, () -> node.transferLeadership(id));
@@ -159,16 +162,12 @@ final class NodeWorker {
       files.setFounder(true);
       observer.setFounder(true);
       store.position().resetForBootstrap();
-      node.bootstrap(storeFormat());
+      node.bootstrap();
       log.info(
           "Node {} has bootstrapped the cluster {}",
           parts.settings().nodeId(),
           parts.settings().clusterName());
     }
-  }
-
-  private int storeFormat() {
-    return store.sessions().store().formatVersion();
   }
 
   private void completeFormation() {
@@ -186,7 +185,6 @@ final class NodeWorker {
 
   private Outcome inspect(Member member) {
     Handshake handshake = handshakeToJoin(member);
-    handshake.requireReads(storeFormat());
     RaftPeer peer = member.toPeer(handshake.memberId());
     if (!peer.getId().equals(node.id()) && node.addresses().update(peer)) {
       throw cannotJoin(
@@ -205,20 +203,9 @@ final class NodeWorker {
   }
 
   private void add(long term, Outcome.Candidate candidate) {
-    Handshake handshake = handshakeToJoin(candidate.node());
-    parts
-        .failover()
-        .whileJoining(
-            handshake.storeFormat(),
-            () -> {
-              handshake.requireReads(storeFormat()); // the store may have been converted by now
-              addToRaft(term, candidate);
-            });
-  }
-
-  private void addToRaft(long term, Outcome.Candidate candidate) {
+    var _ = handshakeToJoin(candidate.node()); // the format may have risen since the inspection
     List<RaftPeer> members = new ArrayList<>(node.members());
-    members.add(node.peerOf(candidate.node(), candidate.memberId(), storeFormat()));
+    members.add(node.peerOf(candidate.node(), candidate.memberId()));
     try {
       parts.peerClient().prepareToJoin(candidate.node(), node.httpAddresses().of(members));
     } catch (IOException e) {
@@ -231,17 +218,22 @@ final class NodeWorker {
   }
 
   private Handshake handshakeToJoin(Member member) {
-    Outcome.Reply reply = ask(member);
-    Handshake handshake = reply.handshake();
-    if (handshake == null) {
+    try {
+      Handshake handshake = parts.peerClient().handshake(member);
+      parts.peers().refresh(handshake);
+      String problem = handshake.incompatibility(member, node.handshake());
+      if (problem != null) {
+        throw cannotJoin(member, problem);
+      }
+      return handshake;
+    } catch (OutdatedException e) {
+      throw cannotJoin(member, String.valueOf(e.getMessage()));
+    } catch (IOException e) {
       throw cannotJoin(
           member,
           "cannot reach node %s (%s). Start it, or check its address"
-              .formatted(member.describe(), reply.problem()));
-    } else if (reply.problem() != null) {
-      throw cannotJoin(member, reply.problem());
+              .formatted(member.describe(), e.getMessage()));
     }
-    return handshake;
   }
 
   private static StoreException cannotJoin(Member member, String why) {
@@ -260,6 +252,7 @@ final class NodeWorker {
       store.lead(new RaftCommitLog.Leadership(term, this::propose), () -> observer.isElected(term));
       if (store.isLeading()) {
         parts.reads().divergence().confirmAsLeader();
+        tryToOpenGate();
       }
     } catch (StoreException e) {
       if (e.code() == ErrorCode.STORAGE_CORRUPTED) {
@@ -267,6 +260,19 @@ final class NodeWorker {
       }
       throw e;
     }
+  }
+
+  private void tryToOpenGate() {
+    parts
+        .gate()
+        .tryToOpen(
+            () ->
+                node.members().stream()
+                    .map(RaftPeer::getId)
+                    .filter(id -> !id.equals(node.id()))
+                    .map(parts.peers()::formatReadBy)
+                    .toList(),
+            format -> node.submit(RaftClientRequest.writeRequestType(), RaftEntry.format(format)));
   }
 
   private void propose(Proposal proposal) {
@@ -320,8 +326,14 @@ final class NodeWorker {
     return status.get().preVote(term, RaftSampler.sample(node), last.getTerm(), last.getIndex());
   }
 
-  /** Also keeps the connections open that an election would need. */
+  /**
+   * Also keeps the connections open that an election would need, and finds out when an upgrade is
+   * complete.
+   */
   private Outcome checkLinks() throws InterruptedException {
+    if (store.isLeading()) {
+      tryToOpenGate();
+    }
     parts.peers().connectAll();
     if (status.get().isReady()) {
       parts.peers().handshakes().stream()

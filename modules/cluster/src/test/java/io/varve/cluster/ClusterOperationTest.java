@@ -12,9 +12,7 @@ import io.varve.cluster.peer.PeerStream;
 import io.varve.cluster.proto.PeerCall;
 import io.varve.cluster.replica.RaftLogTrimmer;
 import io.varve.cluster.replica.ReplicatedStore;
-import io.varve.cluster.status.FailoverCheck;
 import io.varve.model.api.StoreException;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.testing.FreePorts;
 import io.varve.testing.LogLines;
 import java.io.IOException;
@@ -67,20 +65,6 @@ final class ClusterOperationTest {
       assertThat(comparison.nodes())
           .extracting(comparison::verdict)
           .containsOnly(DigestComparison.Verdict.AGREES);
-    }
-  }
-
-  @Test
-  void olderNodeThatIsJoining_holdsBackANewerFormat() {
-    try (TestCluster cluster = TestCluster.start(directory, 1, ELECTION_TIMEOUT)) {
-      FailoverCheck members = cluster.leader().member().running().failover();
-      await().atMost(TIMEOUT).until(() -> members.allMembersRead(StoreFormat.CURRENT_TABLE));
-
-      members.whileJoining(
-          StoreFormat.ERASURES,
-          () -> assertThat(members.allMembersRead(StoreFormat.CURRENT_TABLE)).isFalse());
-
-      assertThat(members.allMembersRead(StoreFormat.CURRENT_TABLE)).isTrue();
     }
   }
 

@@ -205,7 +205,7 @@ final class CheckpointRestorer {
   private void deadLetterErasedJobs(
       StorageService copy, List<ErasureLedger.Known> erasures, List<String> warnings) {
     var queues = new WarningNames();
-    new RestoredJobs(new CoordinationTable(copy, () -> true), clock.millis())
+    new RestoredJobs(new CoordinationTable(copy), clock.millis())
         .deadLetterPossiblyErased(erasures)
         .forEach(queues::add);
     queues.warn(

@@ -49,8 +49,6 @@ public final class ErasureJob implements Job<Long> {
 
   /** The part of an erasure that only a node of a cluster has. */
   public interface Cluster {
-    /** Throws {@code STORE_UNAVAILABLE} if a member is known not to understand erasures. */
-    void requireSupport();
 
     /**
      * Takes the next step to remove the entries up to an erasure from the Raft log. Returns whether
@@ -118,9 +116,6 @@ public final class ErasureJob implements Job<Long> {
    *     current values are erased too; or null to keep the current values
    */
   public Outcome order(KeyRange range, @Nullable TransactionOptions deletion) {
-    if (cluster != null) {
-      cluster.requireSupport();
-    }
     deleteExpiredKeys();
     StoreSession session = stores.current();
     long jobs = 0;

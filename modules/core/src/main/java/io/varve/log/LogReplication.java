@@ -47,16 +47,13 @@ public interface LogReplication {
     return true;
   }
 
-  /** Whether every member responds, and reads this version of the on-disk format. */
-  default boolean allMembersRead(int format) {
+  /**
+   * Whether the store may write records that the preceding release cannot read. This is the only
+   * gate for such records. It is cheap to ask, and once it is open, it stays open.
+   */
+  default boolean allowsNewRecords() {
     return true;
   }
-
-  /**
-   * Throws {@code STORE_UNAVAILABLE} if a member that responds cannot read this version of the
-   * format.
-   */
-  default void requireReadable(int format) {}
 
   /**
    * The log that the store appends to. Called at each opening.

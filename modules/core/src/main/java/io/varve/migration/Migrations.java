@@ -10,8 +10,6 @@ import java.time.InstantSource;
 
 /** The migrations that run before a store is opened. */
 public final class Migrations {
-  /** The lowest format of a migrated store, which is the newest format that Varve 0.5.0 reads. */
-  private static final int FORMAT = 10;
 
   private Migrations() {}
 
@@ -26,7 +24,7 @@ public final class Migrations {
       var meta = new StoreMeta(storage);
       if (meta.storeId() != null) {
         StoreFormat.require(storage.get(ColumnFamily.META, StoreFormat.key()));
-        new StoreFormat(meta).raiseTo(FORMAT);
+        new StoreFormat(meta).raiseTo(StoreFormat.lowest(settings.logs().replication() != null));
       }
       return storage;
     } catch (RuntimeException | Error e) {

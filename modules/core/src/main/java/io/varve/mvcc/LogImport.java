@@ -6,6 +6,7 @@ import io.varve.log.LogReplication;
 import io.varve.memtable.MemTableLimits;
 import io.varve.model.StoreId;
 import io.varve.mvcc.recovery.CommitLogOptions;
+import io.varve.mvcc.schema.StoreFormat;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -56,6 +57,7 @@ public final class LogImport implements AutoCloseable {
 
   /** Applies the record that follows the last applied record. */
   public void apply(LogRecord logged) {
+    store.raiseFormat(StoreFormat.NEWEST); // the record may be newer than the copy
     replica.apply(List.of(logged));
   }
 

@@ -76,7 +76,7 @@ public final class MvccStore implements AutoCloseable {
     this.shutdown = new StoreShutdown(parts);
     this.keyCounter = new KeyCounter(snapshots);
     this.eraser = new Eraser(this, parts);
-    this.tags = new Tags(this, parts::allMembersKnowQueuesAndTags, parts::allMembersKnowTagCallers);
+    this.tags = new Tags(this, parts::allowsNewRecords);
   }
 
   // Reading.
@@ -276,6 +276,11 @@ public final class MvccStore implements AutoCloseable {
   /** The version of the on-disk format that a reader of this store's files must know. */
   public int formatVersion() {
     return parts.format.version();
+  }
+
+  /** Raises {@link #formatVersion} on stable storage, unless it is high enough. */
+  public void raiseFormat(int version) {
+    parts.format.raiseTo(version);
   }
 
   /**

@@ -169,8 +169,10 @@ public final class MvccStoreFactory {
       @Nullable StoreException unwritable) {
     StoreMeta meta = new StoreMeta(storage);
     LostWriteDetector loss = new LostWriteDetector(storage, settings.logs(), settings.directory());
-    StoreId id = meta.openOrCreate(requireNonNullElse(loss.formerStoreId(), idOfNewStore));
     boolean isReplica = settings.isReplica();
+    StoreId id =
+        meta.openOrCreate(
+            requireNonNullElse(loss.formerStoreId(), idOfNewStore), StoreFormat.lowest(isReplica));
     String lostMetadata = loss.ofMetadata();
     if (isReplica && !settings.acceptDataLoss()) {
       loss.requireNoLoss(); // the node takes a copy from another

@@ -135,15 +135,7 @@ final class RetentionManager {
               || !(wanted.keepsAllOf(state.policy()) || membersAgree())) {
             return;
           }
-          Retention ofAll = RetentionState.retentionOf(wanted);
-          boolean keepsFormat = !safePoint.format().hasHistoryRecords() && !settings.isReplica();
-          if (ofAll != null && keepsFormat) {
-            metadataLog.write(
-                (revision, previous, timeMs) ->
-                    new LogRecord.RetentionChange(revision, previous, timeMs, ofAll));
-          } else {
-            log(state.with(wanted).with(values(wanted.byKey(), _ -> Cutoff.NONE)));
-          }
+          log(state.with(wanted).with(values(wanted.byKey(), _ -> Cutoff.NONE)));
         });
   }
 

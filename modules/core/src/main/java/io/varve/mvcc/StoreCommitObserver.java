@@ -9,11 +9,9 @@ import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.IdempotencyTable;
 import io.varve.mvcc.schema.MirroredRangeTable;
-import io.varve.mvcc.schema.StoreFormat;
 
 /** Updates the tables and caches that each ordered commit affects, and notifies the listener. */
 record StoreCommitObserver(
-    StoreFormat format,
     SnapshotManager snapshots,
     IdempotencyTable idempotency,
     MirroredRangeTable mirroredRanges,
@@ -25,7 +23,6 @@ record StoreCommitObserver(
     implements CommitObserver {
   @Override
   public void ordered(Commit commit) {
-    format.raiseFor(commit);
     snapshots.ordered(commit);
     idempotency.add(commit);
     mirroredRanges.apply(commit);
@@ -37,7 +34,6 @@ record StoreCommitObserver(
 
   @Override
   public void metadataChanged(LogRecord change) {
-    format.raiseForMetadata(change);
     idempotency.add(change);
     mirroredRanges.apply(change);
     retention.apply(change);

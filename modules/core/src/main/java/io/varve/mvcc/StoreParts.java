@@ -54,7 +54,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -127,21 +126,15 @@ final class StoreParts {
     CommitClock commitClock = new CommitClock();
     meta = new StoreMeta(storage);
     format = new StoreFormat(meta);
-    LogReplication cluster = settings.logs().replication();
-    IntPredicate allMembersRead = cluster == null ? _ -> true : cluster::allMembersRead;
     idempotency =
         new IdempotencyTable(
             storage,
             clock,
             settings.isReplica() ? commitClock : clock,
-            settings.idempotencyLimits(),
-            // Until its conversion begins, a store stays readable for version 0.4.0.
-            () ->
-                format.version() >= StoreFormat.CURRENT_TABLE
-                    && allMembersRead.test(StoreFormat.ACCOUNTS));
+            settings.idempotencyLimits());
     mirroredRanges = new MirroredRangeTable(meta, idempotency);
     expiries = new ExpiryTable(storage, clock);
-    coordination = new CoordinationTable(storage, this::allMembersKnowQueuesAndTags);
+    coordination = new CoordinationTable(storage);
     lost = new LostRevisionTable(storage, clock);
 
     // Flushed memtables are retained for conflict checks, as many bytes as may wait for a flush.
@@ -173,7 +166,6 @@ final class StoreParts {
     logged = new LoggedRetention(meta.retention(), VersionedKeyCodec.flushed(storage), watermarks);
     CommitObserver observer =
         new StoreCommitObserver(
-            format,
             snapshots,
             idempotency,
             mirroredRanges,
@@ -207,7 +199,7 @@ final class StoreParts {
             settings.holds());
     applier = new CommitApplier(commitLock, memTables, observer, holds, watermarks);
 
-    GcSafePoint safePoint = new GcSafePoint(meta, format, registry);
+    GcSafePoint safePoint = new GcSafePoint(meta, registry);
     PruneProgress pruneProgress = new PruneProgress(storage);
     retention =
         new RetentionManager(
@@ -218,7 +210,7 @@ final class StoreParts {
             storage,
             () -> idempotency.expiredBytes() + expiries.removedBytes() + changes.deletedBytes());
 
-    var conversion = new TableConversion(tables, format, garbage, allMembersRead);
+    var conversion = new TableConversion(tables, format, garbage);
     Flusher flusher =
         new Flusher(
             tables,
@@ -276,25 +268,10 @@ final class StoreParts {
     return ceiling -> meta.writeCeiling(new StoreMeta.Ceiling(ceiling, visibleEarly));
   }
 
-  boolean allMembersKnowTagCallers() {
+  /** See {@link LogReplication#allowsNewRecords}. A single store has the newest format. */
+  boolean allowsNewRecords() {
     LogReplication cluster = settings.logs().replication();
-    return cluster == null || cluster.allMembersRead(StoreFormat.TAG_CALLERS);
-  }
-
-  /**
-   * A member may be absent if the format of this store shows that the cluster has left 0.4.0
-   * behind.
-   */
-  boolean allMembersKnowQueuesAndTags() {
-    LogReplication cluster = settings.logs().replication();
-    if (cluster == null || cluster.allMembersRead(StoreFormat.COORDINATION)) {
-      return true;
-    }
-    if (format.version() < StoreFormat.CURRENT_TABLE) {
-      return false;
-    }
-    cluster.requireReadable(StoreFormat.COORDINATION);
-    return true;
+    return cluster == null || cluster.allowsNewRecords();
   }
 
   /**

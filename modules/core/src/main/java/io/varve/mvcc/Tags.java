@@ -42,8 +42,7 @@ public final class Tags {
   private static final ScanOptions PAGE = new ScanOptions(10_000, 1 << 20, false, false);
 
   private final MvccStore store;
-  private final BooleanSupplier allMembersKnowTags;
-  private final BooleanSupplier allMembersKnowCallers;
+  private final BooleanSupplier allowsNewRecords;
 
   /** Held while a tag changes, and while an erasure finds the tags that it affects. */
   private final ReentrantLock changing = new ReentrantLock();
@@ -91,10 +90,9 @@ public final class Tags {
    */
   public record Result(Hold tag, @Nullable Revision movedFrom, boolean isChanged) {}
 
-  Tags(MvccStore store, BooleanSupplier allMembersKnowTags, BooleanSupplier allMembersKnowCallers) {
+  Tags(MvccStore store, BooleanSupplier allowsNewRecords) {
     this.store = store;
-    this.allMembersKnowTags = allMembersKnowTags;
-    this.allMembersKnowCallers = allMembersKnowCallers;
+    this.allowsNewRecords = allowsNewRecords;
   }
 
   /**
@@ -104,13 +102,9 @@ public final class Tags {
    */
   public Result set(Request request) {
     store.commits().requireWritable();
-    if (!allMembersKnowTags.getAsBoolean()) {
-      throw StoreErrors.unavailable(
-          "Tags begin once all nodes run version 0.5.0. Finish the upgrade.");
-    }
     try (Snapshot state = store.snapshotEvenIfPruned(request.revision())) {
       String owner = Objects.requireNonNullElse(Attribution.authorOf(request.attribution()), "");
-      String storedId = allMembersKnowCallers.getAsBoolean() ? request.callerId() : owner;
+      String storedId = allowsNewRecords.getAsBoolean() ? request.callerId() : owner;
       var tag =
           new Hold.Tag(
               request.name(), request.prefix(), owner, storedId, bytesOf(state, request.range()));

@@ -7,7 +7,6 @@ import io.varve.model.Revision;
 import io.varve.model.TransactionErrors;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.schema.IdempotencyTable;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.txn.append.GeneratedKeys;
 import java.time.Duration;
 import java.util.List;
@@ -46,14 +45,6 @@ public final class IdempotentRequests {
   /** Returns for how long this node has served the store without a break, in milliseconds. */
   public long storeAgeMs() {
     return Math.max(0, store.clock().millis() - openedMs);
-  }
-
-  /**
-   * Returns whether a new client id may name its caller. Version 0.4.0 cannot parse such an id, so
-   * the format of the store must show that no node of that version can get a retry.
-   */
-  public boolean canBindClientIds() {
-    return store.formatVersion() >= StoreFormat.CURRENT_TABLE;
   }
 
   /** Returns the table that stores the records. */

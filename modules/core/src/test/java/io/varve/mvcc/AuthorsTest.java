@@ -16,9 +16,6 @@ import io.varve.model.history.Attribution;
 import io.varve.model.history.HistoryEntry;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.schema.AuthorTable;
-import io.varve.mvcc.schema.OlderStores;
-import io.varve.mvcc.schema.StoreFormat;
-import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import java.nio.ByteBuffer;
@@ -82,18 +79,11 @@ final class AuthorsTest extends CrashFixture {
   }
 
   @Test
-  void commitWithoutAttribution_addsNoRow_andKeepsTheFormat() {
-    OlderStores.setFormat(storage(), StoreFormat.LOG_FILES);
-    endProcess();
-    open();
+  void commitWithoutAttribution_addsNoRow() {
     commit(null);
     store().flush();
 
     assertThat(hasRows()).isFalse();
-    assertThat(new StoreFormat(new StoreMeta(storage())).version())
-        .isEqualTo(StoreFormat.LOG_FILES);
-    commit(AL);
-    assertThat(new StoreFormat(new StoreMeta(storage())).version()).isEqualTo(6);
   }
 
   @Test

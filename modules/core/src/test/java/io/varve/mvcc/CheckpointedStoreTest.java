@@ -249,7 +249,7 @@ final class CheckpointedStoreTest {
                   copied, new Revision(1), Instant.EPOCH, Instant.EPOCH, NEW_ID, 9, null));
       StoreFailure.expect(
           ErrorCode.STORAGE_CORRUPTED, () -> StateDigest.of(copied, new Revision(3)));
-      assertThat(new StoreMeta(copied).openOrCreate(NEW_ID)).isEqualTo(ID);
+      assertThat(new StoreMeta(copied).openOrCreate(NEW_ID, StoreFormat.NEWEST)).isEqualTo(ID);
     }
   }
 

@@ -43,7 +43,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -418,8 +417,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
 
     InstantSource setBack = InstantSource.fixed(Instant.ofEpochMilli(START));
     var restarted =
-        new IdempotencyTable(
-            store().storage(), setBack, setBack, IdempotencyLimits.DEFAULTS, () -> true);
+        new IdempotencyTable(store().storage(), setBack, setBack, IdempotencyLimits.DEFAULTS);
 
     assertThat(restarted.timeMs()).isEqualTo(START + SECOND.toMillis());
   }
@@ -595,11 +593,11 @@ abstract class IdempotencyTableContract extends CrashFixture {
   @Test
   void callers_thatSharedAnOlderAccount_haveAShareEach() {
     open(settings(Durability.SYNC_ON_COMMIT).with(new IdempotencyLimits(100, 1 << 20)));
-    IdempotencyAccount greedy = outcomes().requestsOf("greedy");
+    IdempotencyAccount greedy = IdempotencyAccount.ofRequests("greedy");
     IdempotencyAccount stranger =
         IntStream.range(0, 10_000)
-            .mapToObj(i -> outcomes().requestsOf("token:" + i))
-            .filter(other -> other.toOlder().equals(greedy.toOlder()))
+            .mapToObj(i -> IdempotencyAccount.ofRequests("token:" + i))
+            .filter(other -> (other.number() - greedy.number()) % (2 * 499) == 0)
             .findFirst()
             .orElseThrow();
 
@@ -609,23 +607,13 @@ abstract class IdempotencyTableContract extends CrashFixture {
   }
 
   @Test
-  void accountField_isWrittenOnceAllNodesCanReadIt_andNeverDropped() {
-    open(settings(Durability.SYNC_ON_COMMIT));
-    Supplier<IdempotencyAccount> besideOlderReader =
-        () ->
-            new IdempotencyTable(
-                    store().storage(), clock, clock, IdempotencyLimits.DEFAULTS, () -> false)
-                .slotsOf("a");
-    IdempotencyRecord older = besideOlderReader.get().charge(outcome("id", HOUR, "x"));
+  void olderAccount_isNamedByTheRetention() {
+    var slots = new IdempotencyAccount(507);
+    IdempotencyRecord older = slots.charge(outcome("id", HOUR, "x"));
+
     assertThat(older.account()).isZero();
-    assertThat(older.keepMs() - HOUR.toMillis())
-        .as("as in version 0.4.0")
-        .isEqualTo(501 + Math.floorMod(IdempotencyId.of("account", "a").low(), 499));
-
-    commit(List.of(outcomes().slotsOf("b").charge(older)));
-    store().flush();
-
-    assertThat(besideOlderReader.get()).isEqualTo(IdempotencyAccount.ofSlots("a"));
+    assertThat(older.keepMs() - HOUR.toMillis()).isEqualTo(507);
+    assertThat(IdempotencyAccount.of(older)).isEqualTo(slots);
   }
 
   @Test
@@ -646,7 +634,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
   /** Version 0.3.0 changes the total, and leaves the accounts as they were. */
   @Test
   void staleAccountsOfAnEarlierVersion_areReset() {
-    IdempotencyAccount slots = IdempotencyAccount.ofSlots("a").toOlder();
+    IdempotencyAccount slots = new IdempotencyAccount(507);
     open(settings(Durability.SYNC_ON_COMMIT));
     commit(List.of(slots.charge(outcome("old", SECOND, "x"))));
     store().flush();

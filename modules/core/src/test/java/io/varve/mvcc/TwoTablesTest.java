@@ -9,8 +9,6 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.log.Write;
 import io.varve.log.file.MemoryLogs;
 import io.varve.model.Entry;
-import io.varve.model.IdempotencyId;
-import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
@@ -237,21 +235,12 @@ final class TwoTablesTest extends CrashFixture {
     store().compaction().setHeadroomBytes(0);
     var _ = store().prune(PruneRequest.scheduled(Duration.ofHours(1)));
     assertThat(store().formatVersion()).isEqualTo(StoreFormat.ERASURES);
-    assertThat(store().idempotency().slotsOf("a").isOlder()).isTrue();
     assertThat(store().keyCounter().newest(0).revision()).isNull();
     assertThat(storage().first(ColumnFamily.CURRENT, new byte[1], new byte[] {-1})).isNull();
 
     store().compaction().setHeadroomBytes(1 << 30);
     var _ = store().prune(PruneRequest.scheduled(Duration.ofHours(1)));
     assertThat(store().formatVersion()).isEqualTo(StoreFormat.CURRENT_TABLE);
-    var _ =
-        StoreCommits.keep(
-            store(),
-            store()
-                .idempotency()
-                .slotsOf("a")
-                .charge(new IdempotencyRecord(new IdempotencyId(0, 1), 1, new byte[0])));
-    assertThat(store().formatVersion()).isEqualTo(StoreFormat.ACCOUNTS);
     assertThat(store().keyCounter().flushed().keys()).isOne();
     assertThat(history()).containsExactly("k@" + old);
   }

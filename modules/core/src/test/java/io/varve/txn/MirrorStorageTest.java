@@ -21,8 +21,6 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.RestorePreparer;
-import io.varve.mvcc.schema.OlderStores;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;
@@ -72,7 +70,6 @@ final class MirrorStorageTest {
                   CommitLogOptions.in(directory.resolve("n" + nodes.size())).with(new Cluster()))
               : alone;
       nodes.add(this);
-      OlderStores.setFormat(InMemoryStorageService.over(engine), StoreFormat.LOG_FILES);
       open();
     }
 
@@ -169,7 +166,7 @@ final class MirrorStorageTest {
     assertThat(node.mirrors.position("b")).isNull();
     var _ = node.store.flush();
     assertThat(node.metaRow("mirrored-ranges")).isEqualTo(A_HEX);
-    assertThat(node.metaRow("format")).isEqualTo("00000005");
+
     assertThat(node.store.idempotency().count()).as("one for each position").isEqualTo(2);
   }
 
@@ -182,7 +179,6 @@ final class MirrorStorageTest {
 
     node.mirrors.attach(A, false);
     node.assertOwnsOnly(A);
-    assertThat(node.metaRow("format")).as("0.2.0 can still open it").isEqualTo("00000003");
 
     node.mirrors.detach("a");
     node.crash(flushes);
@@ -237,7 +233,7 @@ final class MirrorStorageTest {
     StoreCommits.keep(leader.store, legacyRecordOfA());
     assertThat(follower.follow(leader)).noneMatch(LogRecord.MirrorsChange.class::isInstance);
     assertThat(follower.mirrors.ranges()).containsExactly(A);
-    assertThat(follower.metaRow("format")).isEqualTo("00000003");
+
     leader.assertOwnsOnly(A);
 
     leader.advance(A);
@@ -249,7 +245,7 @@ final class MirrorStorageTest {
     leader.mirrors.attach(B, true);
     leader.mirrors.detach("a");
     assertThat(follower.follow(leader).getLast()).isInstanceOf(LogRecord.MirrorsChange.class);
-    assertThat(follower.metaRow("format")).isEqualTo("00000005");
+
     assertThat(follower.mirrors.position("a")).isNull();
     assertThat(follower.store.replica().lead()).isTrue();
     follower.assertOwnsOnly(B);

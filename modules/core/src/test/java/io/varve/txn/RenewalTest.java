@@ -17,8 +17,6 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.StateDigest;
-import io.varve.mvcc.schema.OlderStores;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.options.Isolation;
@@ -93,10 +91,6 @@ final class RenewalTest {
     var _ = store.prune(PruneRequest.scheduled(Duration.ofMinutes(1)));
   }
 
-  private int format(String checkpoint) {
-    return store.checkpoint(directory.resolve(checkpoint)).formatVersion();
-  }
-
   @Test
   void touches_useLittleSpace_andKeepTheValueUntilItIsOverwritten() {
     commit(view -> view.put(KEY, LARGE));
@@ -115,25 +109,6 @@ final class RenewalTest {
     var _ = store.flush();
     prune();
     assertThat(manager.history(KEY, 10)).hasSize(1);
-  }
-
-  @Test
-  void format_risesWithTheFirstRenewal() {
-    manager.close();
-    try (var storage =
-        RocksDbStorageService.open(RocksDbSettings.defaults(directory.resolve("db")))) {
-      OlderStores.setFormat(storage, StoreFormat.LOG_FILES);
-    }
-    open();
-    commit(view -> view.put(KEY, Value.wrap(new byte[1024], null)));
-    touch(LATER_MS);
-    assertThat(format("before")).isEqualTo(StoreFormat.LOG_FILES);
-
-    commit(view -> view.put(KEY, Value.wrap(new byte[1025], null)));
-    touch(LATER_MS);
-    var _ = store.flush();
-    crash();
-    assertThat(format("after")).isEqualTo(4);
   }
 
   @ParameterizedTest

@@ -44,7 +44,7 @@ final class RecordAdmission {
 
   /** Admits a write with a new idempotency key, or throws {@code STORE_UNAVAILABLE}. */
   static RecordAdmission ofKey(IdempotencyTable table, String callerId, boolean isCommit) {
-    var account = table.requestsOf(callerId);
+    var account = IdempotencyAccount.ofRequests(callerId);
     return new RecordAdmission(table, account, false, isCommit, true);
   }
 
@@ -59,10 +59,12 @@ final class RecordAdmission {
       @Nullable CommittedIdempotencyRecord latest,
       boolean isCommit) {
     IdempotencyAccount account =
-        latest == null ? table.slotsOf(callerId) : IdempotencyAccount.of(latest.record());
+        latest == null
+            ? IdempotencyAccount.ofSlots(callerId)
+            : IdempotencyAccount.of(latest.record());
     if (latest == null && isCommit && !table.hasSlotForCommit(account)) {
       // This account bounds the transactions that did not announce a commit in a slot.
-      account = table.requestsOf(callerId);
+      account = IdempotencyAccount.ofRequests(callerId);
     }
     return new RecordAdmission(table, account, true, isCommit, latest == null);
   }

@@ -21,7 +21,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusException;
@@ -77,8 +76,8 @@ final class ConsistencyRpc {
   }
 
   /**
-   * Calls {@code peer}, and returns after its last response. Throws if the node refuses the call,
-   * does not know the method, or falls silent.
+   * Calls {@code peer}, and returns after its last response. Throws if the node refuses the call or
+   * falls silent.
    */
   <R> void call(
       RaftPeer peer, Method<R> method, StoreRequest.Builder arguments, Responses<R> responses)
@@ -88,27 +87,13 @@ final class ConsistencyRpc {
       method.handler.serve(request, responses);
       return;
     }
-    try {
-      call(locator.apply(peer), method.grpc.current(), method.idleTimeout, request, responses);
-    } catch (IOException e) {
-      if (!PeerMethod.isUnknownTo(e)) {
-        throw e;
-      }
-      call(locator.apply(peer), method.grpc.legacy().get(), method.idleTimeout, request, responses);
-    }
-  }
-
-  private <R> void call(
-      Member member,
-      MethodDescriptor<StoreRequest, R> method,
-      Duration idleTimeout,
-      StoreRequest request,
-      Responses<R> responses)
-      throws IOException {
+    Member member = locator.apply(peer);
+    Duration idleTimeout = method.idleTimeout;
     ManagedChannel channel = channels.apply(member);
     try {
       var call =
-          ClientCalls.blockingV2ServerStreamingCall(channel, method, CallOptions.DEFAULT, request);
+          ClientCalls.blockingV2ServerStreamingCall(
+              channel, method.grpc.descriptor(), CallOptions.DEFAULT, request);
       long idleMs = idleTimeout.toMillis();
       for (R response = call.read(idleMs, TimeUnit.MILLISECONDS);
           response != null;

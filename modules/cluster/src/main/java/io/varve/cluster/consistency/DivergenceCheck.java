@@ -217,7 +217,7 @@ public final class DivergenceCheck implements LeaderRequestCheck {
     asked.responded.countDown();
   }
 
-  /** Returns whether the leader has decided. A leader of version 0.4.0 knows no times. */
+  /** Returns whether the leader has decided. */
   private boolean ask(Inquiry asked) {
     PeerRegistry connections = peers;
     RaftPeerId source = connections == null ? null : source(connections, asked.leader);

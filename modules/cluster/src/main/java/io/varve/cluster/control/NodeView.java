@@ -42,6 +42,8 @@ public record NodeView(
     QUARANTINED,
     /** The store in quarantine takes no more entries. */
     STORE_CLOSED,
+    /** The node refuses members that are too old, and reaches no majority without them. */
+    OUTNUMBERED,
     DIVERGED
   }
 

@@ -1,6 +1,7 @@
 package io.varve.cluster.control;
 
 import io.varve.cluster.control.Action.Task;
+import io.varve.cluster.control.NodeView.Fact;
 import io.varve.cluster.model.Handshake;
 import io.varve.cluster.model.MemberState;
 import io.varve.cluster.model.Quorum;
@@ -53,12 +54,16 @@ final class RemovalDetector {
 
   /**
    * Pauses elections while this node is removed. Ratis shuts down a non-member that starts an
-   * election, so the copy for its next addition would never arrive.
+   * election, so the copy for its next addition would never arrive. Also pauses them among members
+   * that are too old, which would vote for this node, but get no entries from it.
    */
   void decide(Step.Lane server) {
     boolean isFollowing = step.isMember() && step.raft().leader() != null;
-    boolean mustPause = !isNew && !isFollowing && isRemovedForLeader(step.handshakes());
-    if (mustPause != areElectionsPaused && !step.handshakes().isEmpty() && server.isIdle()) {
+    boolean isOutnumbered = step.is(Fact.OUTNUMBERED);
+    boolean mustPause =
+        isOutnumbered || (!isNew && !isFollowing && isRemovedForLeader(step.handshakes()));
+    boolean isInformed = isOutnumbered || !step.handshakes().isEmpty();
+    if (mustPause != areElectionsPaused && isInformed && server.isIdle()) {
       areElectionsPaused = mustPause;
       server.repeat(mustPause ? Task.PAUSE_ELECTIONS : Task.RESUME_ELECTIONS, 0);
     }

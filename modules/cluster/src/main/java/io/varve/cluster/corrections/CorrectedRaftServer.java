@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -40,6 +41,7 @@ public final class CorrectedRaftServer implements Closeable {
    *
    * @param options the configuration of Ratis, to which the corrections are added
    * @param parameters the certificates, and a customizer of the gRPC server if there is one
+   * @param isRefused whether a node gets no entries, and its requests no response
    * @param moved the members that are no longer at the address in the Raft log
    * @throws StartRefusedException if the class path has another Ratis, or the state machine refuses
    *     the data on disk
@@ -51,6 +53,7 @@ public final class CorrectedRaftServer implements Closeable {
       Parameters parameters,
       StateMachine.Registry stateMachines,
       LeaderRequestCheck leaderCheck,
+      Predicate<RaftPeerId> isRefused,
       Collection<RaftPeer> moved)
       throws IOException {
     RatisVersionCheck.verify(RaftServer.class.getClassLoader());
@@ -58,10 +61,15 @@ public final class CorrectedRaftServer implements Closeable {
     this.groupId = groupId;
     this.handler =
         new SerialRequestHandler(
-            built, duration(RaftServerConfigKeys.Rpc.requestTimeout(options)), leaderCheck);
+            built,
+            duration(RaftServerConfigKeys.Rpc.requestTimeout(options)),
+            leaderCheck,
+            isRefused);
     this.appenders =
         new LogAppenders(
-            handler::requireElected, duration(RaftServerConfigKeys.stagingTimeout(options)));
+            handler::requireElected,
+            duration(RaftServerConfigKeys.stagingTimeout(options)),
+            isRefused);
     RaftConfigKeys.Rpc.setType(options, new CorrectedTransport());
     // With this option, Ratis acknowledges entries that it has dropped.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(options, false);

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
@@ -27,6 +28,7 @@ final class LogAppenders {
 
   private final LongConsumer electionCheck;
   private final Duration stagingTimeout;
+  private final Predicate<RaftPeerId> isRefused;
   private final Map<RaftPeerId, RetryingLogAppender> byFollower = new ConcurrentHashMap<>();
 
   /**
@@ -34,17 +36,20 @@ final class LogAppenders {
    *
    * @param electionCheck throws if this node may not lead the given term
    * @param stagingTimeout the time after which Ratis gives up on a new node that is silent
+   * @param isRefused whether a follower must get nothing
    */
-  LogAppenders(LongConsumer electionCheck, Duration stagingTimeout) {
+  LogAppenders(
+      LongConsumer electionCheck, Duration stagingTimeout, Predicate<RaftPeerId> isRefused) {
     this.electionCheck = electionCheck;
     this.stagingTimeout = stagingTimeout;
+    this.isRefused = isRefused;
   }
 
   /** Creates an appender. A new leader calls this before it appends its first entry. */
   LogAppender create(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
     electionCheck.accept(leader.getInfo().getCurrentTerm());
     byFollower.values().removeIf(each -> !each.getLeaderState().equals(state) || !each.isRunning());
-    var appender = new RetryingLogAppender(leader, state, follower);
+    var appender = new RetryingLogAppender(leader, state, follower, isRefused);
     byFollower.put(follower.getId(), appender);
     return appender;
   }

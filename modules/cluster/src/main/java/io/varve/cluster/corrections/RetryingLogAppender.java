@@ -6,11 +6,13 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -57,6 +59,7 @@ final class RetryingLogAppender extends LogAppenderBase {
   private final AtomicLong sentChunks = new AtomicLong();
 
   private final RetainedSignal wakeUp;
+  private final Predicate<RaftPeerId> isRefused;
 
   private volatile boolean isAdditionAbandoned;
 
@@ -66,8 +69,13 @@ final class RetryingLogAppender extends LogAppenderBase {
   /** The transfers of a snapshot that have begun. Used by the thread of the appender. */
   private long transfers;
 
-  RetryingLogAppender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
+  RetryingLogAppender(
+      RaftServer.Division leader,
+      LeaderState state,
+      FollowerInfo follower,
+      Predicate<RaftPeerId> isRefused) {
     super(leader, state, follower);
+    this.isRefused = isRefused;
     wakeUp =
         new RetainedSignal(
             follower.getName(),
@@ -104,16 +112,16 @@ final class RetryingLogAppender extends LogAppenderBase {
   }
 
   private boolean isAbandoned() {
-    return isAdditionAbandoned && isAdding();
+    return (isAdditionAbandoned && isAdding()) || isRefused.test(getFollowerId());
   }
 
   /**
-   * Throws if the addition of the node was abandoned. An attempt must end with an exception,
-   * because Ratis treats a transfer that merely stops as complete.
+   * Throws if the node is refused, or its addition was abandoned. An attempt must end with an
+   * exception, because Ratis treats a transfer that merely stops as complete.
    */
   private void requireNotAbandoned() {
     if (isAbandoned()) {
-      throw new IllegalStateException("The addition of the node is abandoned.");
+      throw new IllegalStateException("The node gets no more entries.");
     }
   }
 

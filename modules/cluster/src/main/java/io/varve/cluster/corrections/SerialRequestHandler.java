@@ -12,6 +12,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.FollowerInfoProto;
@@ -24,6 +25,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.RaftServerProtocol;
@@ -64,6 +66,7 @@ final class SerialRequestHandler implements RaftServerProtocol {
   private final CompletableFuture<RaftServer> ratis;
   private final Duration timeout;
   private final LeaderRequestCheck leaderCheck;
+  private final Predicate<RaftPeerId> isRefused;
   private final ReentrantLock lock = new ReentrantLock(true);
 
   /** The requests that Ratis has not replied to, including heartbeats without the lock. */
@@ -91,10 +94,14 @@ final class SerialRequestHandler implements RaftServerProtocol {
    *     quarter of that time
    */
   SerialRequestHandler(
-      CompletableFuture<RaftServer> ratis, Duration timeout, LeaderRequestCheck leaderCheck) {
+      CompletableFuture<RaftServer> ratis,
+      Duration timeout,
+      LeaderRequestCheck leaderCheck,
+      Predicate<RaftPeerId> isRefused) {
     this.ratis = ratis;
     this.timeout = timeout;
     this.leaderCheck = leaderCheck;
+    this.isRefused = isRefused;
   }
 
   @Override
@@ -371,6 +378,9 @@ final class SerialRequestHandler implements RaftServerProtocol {
 
   private Division divisionOf(RaftRpcRequestProto header) throws IOException {
     requireOpen();
+    if (isRefused.test(RaftPeerId.valueOf(header.getRequestorId()))) {
+      throw new IOException("The calling node is too old for this node, whose log has the remedy.");
+    }
     Division division = ratis.join().getDivision(ProtoUtils.toRaftGroupId(header.getRaftGroupId()));
     // Ratis would let a chunk change its term and role while it still reads them from disk.
     if (division.getInfo().getCurrentRole() == null) {

@@ -1,6 +1,5 @@
 package io.varve.cluster.model;
 
-import io.varve.model.StoreErrors;
 import io.varve.mvcc.schema.StoreFormat;
 import java.util.Collections;
 import java.util.List;
@@ -27,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param oldestRead the oldest revision that it reads, or may start to read
  * @param storeFormat the newest version of the on-disk format that it reads
  * @param shutdownPhase whether it was told to stop
- * @param httpPort the port at which others reach its HTTP API; 0 if it does not know that yet, or
- *     its version reports none
+ * @param httpPort the port at which others reach its HTTP API; 0 if it does not know that yet
  * @param linkProblems a sentence for each member that it cannot reach, by the id of that member
  * @param profile its settings and certificates
  * @param httpAddresses the HTTP addresses with which the members have joined, by member id
@@ -93,15 +91,6 @@ public record Handshake(
         NodeProfile.NONE,
         Map.of(),
         "");
-  }
-
-  /** Throws {@code STORE_UNAVAILABLE} unless the node reads this version of the on-disk format. */
-  public void requireReads(int version) {
-    if (storeFormat < version) {
-      throw StoreErrors.unavailable(
-          "Node %s reads stores up to format %s, but the cluster has format %s. Upgrade that node."
-              .formatted(nodeId, storeFormat, version));
-    }
   }
 
   /** Returns this handshake with the current state of its node. */

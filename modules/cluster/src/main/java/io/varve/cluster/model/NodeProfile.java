@@ -14,7 +14,7 @@ import java.util.Set;
  * @param apiCertificates the fingerprints of the certificates of its HTTP API
  */
 public record NodeProfile(Map<String, String> settings, Set<String> apiCertificates) {
-  /** The profile of a node that reports none, such as a node of version 0.4.0. */
+  /** The profile of a node that has not reported one yet. */
   public static final NodeProfile NONE = new NodeProfile(Map.of(), Set.of());
 
   /** The name of the retention settings. */

@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,16 +83,7 @@ public final class ForwardingService {
     }
 
     synchronized void send(ForwardResponse response) {
-      if (grpc.getMethodDescriptor().equals(PeerMethod.FORWARD.current())) {
-        grpc.sendMessage(response);
-      } else if (response.getPart() == Part.LAST) { // for version 0.4.0
-        grpc.sendMessage(response);
-        grpc.close(Status.OK, new Metadata());
-      } else {
-        grpc.close(
-            response.getPart() == Part.REFUSED ? Status.UNIMPLEMENTED : Status.ABORTED,
-            new Metadata());
-      }
+      grpc.sendMessage(response);
     }
   }
 

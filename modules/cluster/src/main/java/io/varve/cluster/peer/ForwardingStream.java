@@ -23,7 +23,6 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  */
 final class ForwardingStream {
   private final Runnable disconnect;
-  private final boolean isLegacy;
   private final ClientCall<ForwardRequest, ForwardResponse> grpc;
 
   @GuardedBy("this")
@@ -45,16 +44,15 @@ final class ForwardingStream {
   private volatile boolean isRetired;
 
   /**
-   * Opens a stream. A stream to version 0.4.0 takes only one call.
+   * Opens a stream.
    *
    * @param disconnect runs once the stream is retired and its calls have ended
    */
-  ForwardingStream(Channel channel, boolean isLegacy, Runnable disconnect) {
+  ForwardingStream(Channel channel, Runnable disconnect) {
     this.disconnect = disconnect;
-    this.isLegacy = isLegacy;
     this.grpc =
         channel.newCall(
-            isLegacy ? PeerMethod.FORWARD.legacy().get() : PeerMethod.FORWARD.current(),
+            PeerMethod.FORWARD.descriptor(),
             CallOptions.DEFAULT.withMaxInboundMessageSize(Integer.MAX_VALUE));
     grpc.start(new Responses(), new Metadata());
     grpc.request(1);
@@ -87,7 +85,6 @@ final class ForwardingStream {
     }
     calls.put(id, call);
     unsent.put(id, request.setId(id).build());
-    isRetired = isLegacy;
     sendIfConnected();
     return call;
   }
@@ -98,9 +95,6 @@ final class ForwardingStream {
       List<ForwardRequest> requests = List.copyOf(unsent.values());
       unsent.clear();
       requests.forEach(grpc::sendMessage);
-      if (isLegacy) {
-        grpc.halfClose();
-      }
     }
   }
 
@@ -132,7 +126,7 @@ final class ForwardingStream {
   synchronized void abandon(long id) {
     if (calls.remove(id) != null) {
       unsent.remove(id);
-      if (isConnected && !isLegacy) {
+      if (isConnected) {
         grpc.sendMessage(
             ForwardRequest.newBuilder().setId(id).setCancel(Empty.getDefaultInstance()).build());
       }

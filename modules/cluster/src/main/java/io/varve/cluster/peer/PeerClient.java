@@ -1,6 +1,8 @@
 package io.varve.cluster.peer;
 
 import com.google.protobuf.ByteString;
+import io.varve.cluster.migration.VersionCheck;
+import io.varve.cluster.migration.VersionCheck.OutdatedException;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.Handshake;
 import io.varve.cluster.model.HttpAddress;
@@ -22,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -64,10 +67,20 @@ public final class PeerClient {
 
   private final ClusterSettings settings;
   private final InstantSource clock;
+  private final IntSupplier storeFormat;
   private final @Nullable GrpcTlsConfig tls;
 
-  /** Creates a client; {@code clock} is compared with the clocks of the other nodes. */
+  /** Creates the client of a node that has no open store. */
   public PeerClient(ClusterSettings settings, InstantSource clock) {
+    this(settings, clock, () -> 0);
+  }
+
+  /**
+   * Creates a client; {@code clock} is compared with the clocks of the other nodes, and {@code
+   * storeFormat} returns the format that they must read.
+   */
+  public PeerClient(ClusterSettings settings, InstantSource clock, IntSupplier storeFormat) {
+    this.storeFormat = storeFormat;
     this.settings = settings;
     this.clock = clock;
     this.tls = GrpcConfigKeys.TLS.conf(ClusterSettings.Tls.parameters(settings.tls()));
@@ -130,7 +143,10 @@ public final class PeerClient {
         });
   }
 
-  /** Returns the handshake from the address of a node. Throws if there is no response. */
+  /**
+   * Returns the handshake from the address of a node. Throws if there is no response, and {@link
+   * OutdatedException} if the node is too old.
+   */
   public Handshake handshake(Member node) throws IOException {
     ManagedChannel channel = channelTo(node);
     try {
@@ -169,8 +185,29 @@ public final class PeerClient {
     headers.put(CALLER, settings.nodeId());
     Channel named =
         ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
-    HandshakeResponse response = call(named, PeerMethod.HANDSHAKE, request, timeout);
+    HandshakeResponse response;
+    try {
+      response = call(named, PeerMethod.HANDSHAKE, request, timeout);
+    } catch (IOException e) {
+      throw PeerMethod.isUnknownTo(e) && knowsOnlyOldHandshake(channel) ? VersionCheck.tooOld() : e;
+    }
+    VersionCheck.require(response.getStoreFormat(), storeFormat.getAsInt());
     return HandshakeCodec.decode(response, askedMs, clock.millis());
+  }
+
+  /** The preceding release knows both handshakes, and may have started between the calls. */
+  private static boolean knowsOnlyOldHandshake(Channel channel) {
+    return responds(channel, PeerMethod.OLD_HANDSHAKE, Empty.getDefaultInstance())
+        && !responds(channel, PeerMethod.HANDSHAKE, HandshakeRequest.getDefaultInstance());
+  }
+
+  private static <Q> boolean responds(Channel channel, PeerMethod<Q, ?> method, Q request) {
+    try {
+      var _ = call(channel, method, request, PROBE_TIMEOUT);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   /** Makes a node wait to become a member. Throws if it does not respond, or refuses. */
@@ -188,21 +225,9 @@ public final class PeerClient {
     CallOptions options =
         CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     try {
-      return call(channel, method, request, options);
+      return ClientCalls.blockingUnaryCall(channel, method.descriptor(), options, request);
     } catch (StatusRuntimeException e) {
       throw new IOException(reason(e, timeout), e);
-    }
-  }
-
-  private static <Q, R> R call(
-      Channel channel, PeerMethod<Q, R> method, Q request, CallOptions options) {
-    try {
-      return ClientCalls.blockingUnaryCall(channel, method.current(), options, request);
-    } catch (StatusRuntimeException e) {
-      if (!PeerMethod.isUnknownTo(e)) {
-        throw e;
-      }
-      return ClientCalls.blockingUnaryCall(channel, method.legacy().get(), options, request);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.varve.cluster.peer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.cluster.migration.VersionCheck.OutdatedException;
 import io.varve.cluster.model.Handshake;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.NodeProfile;
@@ -84,7 +85,6 @@ public final class PeerConnection implements AutoCloseable {
   private volatile @Nullable Handshake handshake;
   private volatile boolean isReachable = true;
   private volatile int httpPort;
-  private volatile boolean isLegacy;
   private volatile boolean isIdle;
 
   /** Ends the pause between two probes. */
@@ -94,6 +94,8 @@ public final class PeerConnection implements AutoCloseable {
   private volatile @Nullable Long refusedNanos;
 
   private volatile NodeProfile profile = NodeProfile.NONE;
+
+  private volatile @Nullable String refusal;
 
   /**
    * The address from which the last call in the member's name came. Cleared once the member has
@@ -182,9 +184,11 @@ public final class PeerConnection implements AutoCloseable {
         : open.send(call, term).whenComplete((_, error) -> recordResult(error));
   }
 
-  /** Whether the member runs version 0.4.0, as far as its last handshake tells. */
-  public boolean isLegacy() {
-    return isLegacy;
+  /**
+   * Why the member was too old at its last handshake, even if it is down now; null if it was not.
+   */
+  @Nullable String refusal() {
+    return refusal;
   }
 
   /**
@@ -195,12 +199,9 @@ public final class PeerConnection implements AutoCloseable {
     if (!isReachable || isClosed) {
       return null;
     }
-    if (isLegacy) {
-      return new ForwardingStream(callsChannel(), true, () -> {});
-    }
     if (forwarding == null || forwarding.isRetired()) {
       ManagedChannel channel = peerClient.channelTo(member);
-      forwarding = new ForwardingStream(channel, false, channel::shutdownNow);
+      forwarding = new ForwardingStream(channel, channel::shutdownNow);
     }
     return forwarding;
   }
@@ -218,7 +219,7 @@ public final class PeerConnection implements AutoCloseable {
       return null;
     }
     if (stream == null || !stream.isOpen()) {
-      stream = new PeerStream(callsChannel(), id, isLegacy);
+      stream = new PeerStream(callsChannel(), id);
     }
     return stream;
   }
@@ -255,6 +256,8 @@ public final class PeerConnection implements AutoCloseable {
       while (true) {
         try {
           probeUntilFailure();
+        } catch (OutdatedException e) {
+          refuse(e);
         } catch (IOException | RuntimeException e) {
           logFailure(e);
           recordRefusal(e);
@@ -273,6 +276,17 @@ public final class PeerConnection implements AutoCloseable {
     } catch (InterruptedException _) {
       // It is closed.
     }
+  }
+
+  private void refuse(OutdatedException outdated) {
+    String reason =
+        "This node refuses the member %s, because %s."
+            .formatted(member.id(), outdated.getMessage());
+    if (!reason.equals(refusal)) {
+      log.error(reason);
+    }
+    refusal = reason;
+    refusedNanos = null;
   }
 
   private void recordRefusal(Exception failure) {
@@ -338,7 +352,7 @@ public final class PeerConnection implements AutoCloseable {
         }
         httpPort = response.httpPort();
         profile = response.profile();
-        isLegacy = LegacyProtocol.reads(response.storeFormat());
+        refusal = null;
         handshake = response;
         refusedNanos = null;
         calledFrom.set(null);

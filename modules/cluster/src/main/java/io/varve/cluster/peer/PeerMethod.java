@@ -2,6 +2,7 @@ package io.varve.cluster.peer;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.varve.cluster.migration.VersionCheck;
 import io.varve.cluster.proto.CallRequest;
 import io.varve.cluster.proto.CallResponse;
 import io.varve.cluster.proto.CopyResponse;
@@ -19,7 +20,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
-import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.Drainable;
 import org.apache.ratis.thirdparty.io.grpc.KnownLength;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
@@ -28,88 +28,50 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
-/**
- * A gRPC method of {@code cluster.proto}.
- *
- * @param legacy returns the same method in the encoding of version 0.4.0, for one call
- */
-public record PeerMethod<Q, R>(
-    MethodDescriptor<Q, R> current, Supplier<MethodDescriptor<Q, R>> legacy) {
+/** A gRPC method of {@code cluster.proto}. */
+public record PeerMethod<Q, R>(MethodDescriptor<Q, R> descriptor) {
   static final PeerMethod<HandshakeRequest, HandshakeResponse> HANDSHAKE =
-      of(
-          "Handshake",
-          MethodType.UNARY,
-          HandshakeRequest.parser(),
-          HandshakeResponse.parser(),
-          LegacyProtocol::handshake);
+      of("Handshake", MethodType.UNARY, HandshakeRequest.parser(), HandshakeResponse.parser());
   static final PeerMethod<HttpAddressList, Empty> JOIN =
-      of("Join", MethodType.UNARY, HttpAddressList.parser(), Empty.parser(), LegacyProtocol::join);
+      of("Join", MethodType.UNARY, HttpAddressList.parser(), Empty.parser());
   static final PeerMethod<CallRequest, CallResponse> CALLS =
-      of(
-          "Calls",
-          MethodType.BIDI_STREAMING,
-          CallRequest.parser(),
-          CallResponse.parser(),
-          LegacyProtocol::calls);
+      of("Calls", MethodType.BIDI_STREAMING, CallRequest.parser(), CallResponse.parser());
   static final PeerMethod<ForwardRequest, ForwardResponse> FORWARD =
-      of(
-          "Forward",
-          MethodType.BIDI_STREAMING,
-          ForwardRequest.parser(),
-          ForwardResponse.parser(),
-          LegacyProtocol::forward);
+      of("Forward", MethodType.BIDI_STREAMING, ForwardRequest.parser(), ForwardResponse.parser());
   public static final PeerMethod<StoreRequest, RevisionResponse> REVISION =
-      of(
-          "Revision",
-          MethodType.SERVER_STREAMING,
-          StoreRequest.parser(),
-          RevisionResponse.parser(),
-          LegacyProtocol::revision);
+      of("Revision", MethodType.SERVER_STREAMING, StoreRequest.parser(), RevisionResponse.parser());
   public static final PeerMethod<StoreRequest, DigestResponse> DIGEST =
-      of(
-          "Digest",
-          MethodType.SERVER_STREAMING,
-          StoreRequest.parser(),
-          DigestResponse.parser(),
-          LegacyProtocol::digest);
+      of("Digest", MethodType.SERVER_STREAMING, StoreRequest.parser(), DigestResponse.parser());
   public static final PeerMethod<StoreRequest, Empty> VERDICT =
-      of(
-          "Verdict",
-          MethodType.SERVER_STREAMING,
-          StoreRequest.parser(),
-          Empty.parser(),
-          LegacyProtocol::verdict);
+      of("Verdict", MethodType.SERVER_STREAMING, StoreRequest.parser(), Empty.parser());
   public static final PeerMethod<StoreRequest, CopyResponse> COPY =
-      of(
-          "Copy",
-          MethodType.SERVER_STREAMING,
-          StoreRequest.parser(),
-          CopyResponse.parser(),
-          LegacyProtocol::copy);
+      of("Copy", MethodType.SERVER_STREAMING, StoreRequest.parser(), CopyResponse.parser());
+
+  /** A handshake whose content is ignored, for {@link VersionCheck}. */
+  static final PeerMethod<Empty, Empty> OLD_HANDSHAKE =
+      named(VersionCheck.OLD_HANDSHAKE, MethodType.UNARY, Empty.parser(), Empty.parser());
 
   private static <Q extends MessageLite, R extends MessageLite> PeerMethod<Q, R> of(
-      String name,
-      MethodType type,
-      Parser<Q> requests,
-      Parser<R> responses,
-      Supplier<MethodDescriptor<Q, R>> legacy) {
+      String name, MethodType type, Parser<Q> requests, Parser<R> responses) {
+    return named("varve.cluster.Node/" + name, type, requests, responses);
+  }
+
+  private static <Q extends MessageLite, R extends MessageLite> PeerMethod<Q, R> named(
+      String name, MethodType type, Parser<Q> requests, Parser<R> responses) {
     return new PeerMethod<>(
         MethodDescriptor.newBuilder(new Codec<>(requests), new Codec<>(responses))
             .setType(type)
-            .setFullMethodName("varve.cluster.Node/" + name)
-            .build(),
-        legacy);
+            .setFullMethodName(name)
+            .build());
   }
 
-  /** Returns the definitions that serve this method in both encodings. */
+  /** Returns the service that consists of this method. */
   public List<ServerMethodDefinition<?, ?>> servedBy(ServerCallHandler<Q, R> handler) {
-    return List.of(
-        ServerMethodDefinition.create(current, handler),
-        ServerMethodDefinition.create(legacy.get(), handler));
+    return List.of(ServerMethodDefinition.create(descriptor, handler));
   }
 
   /** Whether a call has failed because the other node does not know its method. */
-  public static boolean isUnknownTo(Throwable failure) {
+  static boolean isUnknownTo(Throwable failure) {
     return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
   }
 

@@ -109,15 +109,37 @@ public final class PeerRegistry implements AutoCloseable {
     return stream.start(request);
   }
 
-  /** Whether the node {@code id} is known to take forwarded calls of the HTTP API. */
-  public boolean takesHttpCalls(String id) {
-    return named(id).anyMatch(peer -> peer.handshake() != null && !peer.isLegacy());
+  /** Whether the node {@code id} has responded to its last probe. */
+  public boolean responds(String id) {
+    return named(id).anyMatch(peer -> peer.handshake() != null);
+  }
+
+  /** The newest on-disk format that a member reads; 0 unless it has responded to its last probe. */
+  public int formatReadBy(RaftPeerId id) {
+    PeerConnection peer = get(id);
+    Handshake last = peer == null ? null : peer.handshake();
+    return last == null || !last.peerId().equals(id) ? 0 : last.storeFormat();
+  }
+
+  /** Whether a member is too old, so that this node exchanges no Raft requests with it. */
+  public boolean isOutdated(RaftPeerId id) {
+    PeerConnection peer = get(id);
+    return peer != null && peer.refusal() != null;
+  }
+
+  /** Returns the reason and the remedy for each member that {@link #isOutdated}. */
+  public List<String> refusals() {
+    return connected.values().stream()
+        .map(PeerConnection::refusal)
+        .filter(Objects::nonNull)
+        .sorted()
+        .toList();
   }
 
   /** Opens the connections for calls, so that a failover waits for no TLS handshake. */
   public void connectAll() {
     for (PeerConnection peer : connected.values()) {
-      if (peer.handshake() != null && !peer.isLegacy()) {
+      if (peer.handshake() != null) {
         var _ = peer.call(PeerCall.TERM, 0);
         var _ = peer.forwarding();
       }

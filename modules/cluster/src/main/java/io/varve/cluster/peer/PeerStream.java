@@ -48,17 +48,14 @@ public final class PeerStream {
   private volatile @Nullable Throwable failure;
 
   /** Opens a stream, which lasts until it fails or the channel is shut down by force. */
-  PeerStream(Channel channel, RaftPeerId to, boolean isLegacy) {
+  PeerStream(Channel channel, RaftPeerId to) {
     this.to = to;
     // It may be opened for a caller whose own call ends first, and must not end with it.
     Context callers = Context.ROOT.attach();
     try {
       this.requests =
           ClientCalls.asyncBidiStreamingCall(
-              channel.newCall(
-                  isLegacy ? PeerMethod.CALLS.legacy().get() : PeerMethod.CALLS.current(),
-                  CallOptions.DEFAULT),
-              new Responses());
+              channel.newCall(PeerMethod.CALLS.descriptor(), CallOptions.DEFAULT), new Responses());
     } finally {
       Context.ROOT.detach(callers);
     }

@@ -22,7 +22,8 @@ public final class RpcExecutorSupplier implements ServerCallExecutorSupplier {
   @Override
   public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
     MethodDescriptor<Q, R> method = call.getMethodDescriptor();
-    return method.equals(PeerMethod.CALLS.current()) || method.equals(PeerMethod.FORWARD.current())
+    return method.equals(PeerMethod.CALLS.descriptor())
+            || method.equals(PeerMethod.FORWARD.descriptor())
         ? null
         : BLOCKING;
   }

@@ -2,10 +2,10 @@ package io.varve.cluster.raft;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.varve.cluster.migration.StoredHttpAddress;
 import io.varve.cluster.model.Handshake;
 import io.varve.cluster.model.HttpAddress;
 import io.varve.cluster.model.Member;
-import io.varve.cluster.peer.LegacyProtocol;
 import io.varve.cluster.proto.HttpAddressList;
 import io.varve.model.StoreErrors;
 import java.io.IOException;
@@ -46,7 +46,7 @@ public final class HttpAddresses {
    * Returns a member as it has joined. Its HTTP port is 0 until this node has learned the address.
    */
   public Member memberOf(RaftPeer peer) {
-    HttpAddress http = LegacyProtocol.httpAddressIn(peer);
+    HttpAddress http = StoredHttpAddress.in(peer);
     http = http == null ? byMember.get(peer.getId().toString()) : http;
     return Member.of(
         peer,

@@ -9,7 +9,6 @@ import io.varve.cluster.model.HttpAddress;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.RaftView.Health;
 import io.varve.cluster.model.StartRefusedException;
-import io.varve.cluster.peer.LegacyProtocol;
 import io.varve.cluster.peer.PeerServices;
 import io.varve.cluster.peer.PeerStream;
 import io.varve.cluster.peer.RpcExecutorSupplier;
@@ -25,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -79,6 +79,7 @@ public final class LocalRaftServer implements AutoCloseable {
   private volatile CorrectedRaftServer server;
   private volatile boolean areElectionsPaused;
   private volatile boolean hasFailed;
+  private volatile Predicate<RaftPeerId> isRefused = _ -> false;
 
   @GuardedBy("this")
   private boolean isClosed;
@@ -120,6 +121,11 @@ public final class LocalRaftServer implements AutoCloseable {
     services.add(service);
   }
 
+  /** Exchanges no more Raft requests with a node while {@code test} holds for it. */
+  public void refuse(Predicate<RaftPeerId> test) {
+    isRefused = test;
+  }
+
   /** Returns the handshake, in which this node describes itself to other nodes. */
   public Handshake handshake() {
     return Handshake.of(
@@ -150,6 +156,7 @@ public final class LocalRaftServer implements AutoCloseable {
                 parameters(),
                 _ -> stateMachines.get(),
                 leaderCheck,
+                peer -> isRefused.test(peer),
                 moved));
   }
 
@@ -226,12 +233,9 @@ public final class LocalRaftServer implements AutoCloseable {
   }
 
   /** Stores the HTTP address of a joining node, and returns the node as the Raft log records it. */
-  public RaftPeer peerOf(Member node, String memberId, int storeFormat) {
+  public RaftPeer peerOf(Member node, String memberId) {
     httpAddresses.store(Map.of(memberId, node.httpAddress()));
-    RaftPeer peer = node.toPeer(memberId);
-    return LegacyProtocol.reads(storeFormat)
-        ? LegacyProtocol.withHttpAddress(peer, node.httpAddress())
-        : peer;
+    return node.toPeer(memberId);
   }
 
   public MemberAddresses addresses() {
@@ -418,9 +422,8 @@ public final class LocalRaftServer implements AutoCloseable {
    * Bootstraps a cluster with this node alone. This node takes leadership back from any other
    * member until {@link #resetPriorities} is called.
    */
-  public void bootstrap(int storeFormat) {
-    RaftPeer self =
-        peerOf(settings.self().joiningWith(settings.self().httpPort()), id.toString(), storeFormat);
+  public void bootstrap() {
+    RaftPeer self = peerOf(settings.self().joiningWith(settings.self().httpPort()), id.toString());
     addRaftGroup(RaftGroup.valueOf(groupId, RaftPeer.newBuilder(self).setPriority(1).build()));
   }
 

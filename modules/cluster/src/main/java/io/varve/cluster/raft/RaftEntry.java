@@ -14,6 +14,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  * <pre>
  * | kind 01, 1 byte | term of the leader, 8 | records, as in a file of the log |
  * | kind 00 | any number of zeros |
+ * | kind 02 | the on-disk format that the stores have from here on, 4 |
  * </pre>
  *
  * @param term the term in which the leader ordered them. An entry that was logged in another term
@@ -25,15 +26,33 @@ public record RaftEntry(long term, List<LogRecord> records) {
   public static final int HEAD_BYTES = 1 + Long.BYTES;
 
   private static final byte KIND_RECORDS = 1;
+  private static final byte KIND_FORMAT = 2;
 
   /** Returns an entry of this many zero bytes, which only fills a segment of the Raft log. */
   public static Message padding(int bytes) {
     return Message.valueOf(ByteString.copyFrom(new byte[bytes]));
   }
 
-  /** Whether the bytes are those of {@link #padding}. */
-  public static boolean isPadding(ByteString entry) {
-    return !entry.isEmpty() && entry.byteAt(0) == 0;
+  /** Returns an entry that raises the on-disk format of each store. */
+  public static Message format(int version) {
+    return Message.valueOf(
+        ByteString.copyFrom(
+            ByteBuffer.allocate(1 + Integer.BYTES).put(KIND_FORMAT).putInt(version).flip()));
+  }
+
+  /** Returns the version in the bytes of {@link #format}, and 0 for any other entry. */
+  public static int formatIn(ByteString entry) {
+    return entry.size() == 1 + Integer.BYTES && entry.byteAt(0) == KIND_FORMAT
+        ? entry.substring(1).asReadOnlyByteBuffer().getInt()
+        : 0;
+  }
+
+  /**
+   * Whether the bytes are for {@link #decode}, unlike those of {@link #padding} and {@link
+   * #format}.
+   */
+  public static boolean hasRecords(ByteString entry) {
+    return !entry.isEmpty() && entry.byteAt(0) != 0 && formatIn(entry) == 0;
   }
 
   /** Returns the bytes of this entry. */

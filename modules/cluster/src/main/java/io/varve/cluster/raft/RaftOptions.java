@@ -25,14 +25,14 @@ public final class RaftOptions {
 
   private static final SizeInBytes MESSAGE_BYTES = SizeInBytes.valueOf("48MB");
 
-  /** The size of a segment of the Raft log that no member exceeds, also with version 0.4.0. */
-  public static final int MAX_SEGMENT_BYTES = 32 << 20;
+  /** The size of a segment of the Raft log that no member exceeds. */
+  public static final int MAX_SEGMENT_BYTES = 4 << 20;
 
   /**
    * The size of a segment of the Raft log. The size is limited because Ratis keeps all entries of
    * the open segment in the heap, and reads each other segment as a whole.
    */
-  private static final int SEGMENT_BYTES = HeapShare.of(128, 4 << 20);
+  private static final int SEGMENT_BYTES = HeapShare.of(128, MAX_SEGMENT_BYTES);
 
   private RaftOptions() {}
 

@@ -1,6 +1,5 @@
 package io.varve.cluster.replica;
 
-import io.varve.cluster.model.Handshake;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.peer.PeerRegistry;
 import io.varve.cluster.proto.PeerCall;
@@ -10,7 +9,6 @@ import io.varve.cluster.raft.RaftOptions;
 import io.varve.cluster.raft.RaftSampler;
 import io.varve.cluster.raft.RaftSegment;
 import io.varve.model.StoreErrors;
-import io.varve.mvcc.schema.StoreFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -65,20 +63,6 @@ public final class RaftLogEraser {
     this.node = node;
     this.peers = peers;
     this.store = store;
-  }
-
-  /**
-   * Throws {@code STORE_UNAVAILABLE} if a member that responds runs a version without erasures. A
-   * member that is down must not prevent an erasure.
-   */
-  public void requireSupport() {
-    for (Handshake member : peers.handshakes()) {
-      if (member.storeFormat() < StoreFormat.ERASURES) {
-        throw StoreErrors.unavailable(
-            "Node %s runs a version of Varve that cannot erase. Upgrade all nodes first."
-                .formatted(member.nodeId()));
-      }
-    }
   }
 
   /** Sets the progress that this node reports to the members that ask. */
@@ -200,7 +184,7 @@ public final class RaftLogEraser {
         return false; // Ratis has purged or truncated its log meanwhile
       }
       ByteString data = entry.getStateMachineLogEntry().getLogData();
-      if (!data.isEmpty() && !RaftEntry.isPadding(data)) {
+      if (RaftEntry.hasRecords(data)) {
         RaftEntry decoded = RaftEntry.decode(data.asReadOnlyByteBuffer());
         if (decoded.term()
             == entry.getTerm()) { // the records of a void entry have no place in the order

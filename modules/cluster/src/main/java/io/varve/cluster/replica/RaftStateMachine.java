@@ -27,6 +27,7 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -170,10 +171,13 @@ public final class RaftStateMachine extends BaseStateMachine {
         transaction.getStateMachineContext() instanceof Proposal proposal ? proposal : null;
     try {
       leases.await(position.getTerm(), position.getIndex());
-      if (local == null && RaftEntry.isPadding(entry.getStateMachineLogEntry().getLogData())) {
-        store.position().skip(position);
-      } else {
+      ByteString content = entry.getStateMachineLogEntry().getLogData();
+      if (local != null || RaftEntry.hasRecords(content)) {
         store.apply(position, local == null ? decode(entry) : local.entry(), local);
+      } else if (RaftEntry.formatIn(content) != 0) {
+        store.raiseFormat(position, RaftEntry.formatIn(content));
+      } else {
+        store.position().skip(position);
       }
     } catch (RuntimeException e) {
       if (!store.isStopped()) { // Ratis waits forever if this fails while it stops

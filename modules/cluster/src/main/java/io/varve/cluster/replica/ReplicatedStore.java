@@ -1,6 +1,7 @@
 package io.varve.cluster.replica;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.cluster.migration.FormatGate;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.raft.DurableFiles;
 import io.varve.cluster.raft.RaftEntry;
@@ -66,7 +67,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   private final DivergenceMarker divergence;
 
   /** Null until the node has joined its cluster. */
-  private volatile @Nullable MemberReports reports;
+  private volatile BooleanSupplier retentionCheck = () -> false;
 
   /** Set once, before anything is applied. */
   private @Nullable StoreManager sessions;
@@ -123,28 +124,19 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     return divergence;
   }
 
-  public void setMemberReports(MemberReports members) {
-    reports = members;
+  /** Sets the source of {@link #membersAgreeOnRetention}, which must not block. */
+  public void setRetentionCheck(BooleanSupplier membersAgree) {
+    retentionCheck = membersAgree;
   }
 
   @Override
   public boolean membersAgreeOnRetention() {
-    MemberReports members = reports;
-    return members != null && members.membersAgreeOnRetention();
+    return retentionCheck.getAsBoolean();
   }
 
   @Override
-  public boolean allMembersRead(int format) {
-    MemberReports members = reports;
-    return members != null && members.allMembersRead(format);
-  }
-
-  @Override
-  public void requireReadable(int format) {
-    MemberReports members = reports;
-    if (members != null) {
-      members.requireReadable(format);
-    }
+  public boolean allowsNewRecords() {
+    return FormatGate.isOpenAt(sessions().latest().store().formatVersion());
   }
 
   /** A task that overtakes {@link #close} is dropped, because that method fails its commits. */
@@ -162,7 +154,6 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   /** Copies the store with everything applied so far; returns the position of the copy. */
   public AppliedIndex copyTo(Path target) {
     quarantine.requireTrusted();
-    requireReadable(sessions().store().formatVersion());
     AppliedIndex copied = position.flushAndPersist();
     MvccStore store = sessions().store();
     var _ = store.checkpoint(target);
@@ -329,6 +320,23 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
       LogRecord first = entry.records().getFirst();
       position.termStarts().add(entry.term(), first.revision(), first.timeMs());
       position.advance(termIndex, entry.records().getLast().revision());
+    } finally {
+      applying.unlock();
+    }
+  }
+
+  /**
+   * Applies an entry that raises the format of the store, in order with those of {@link #apply}.
+   */
+  void raiseFormat(TermIndex termIndex, int format) {
+    applying.lock();
+    try {
+      awaitRole();
+      if (takesEntries()) {
+        sessions().latest().store().raiseFormat(format); // after a failure the entry comes again
+        position.skip(termIndex);
+        log.info("All members read format {}, which this store has from now on", format);
+      }
     } finally {
       applying.unlock();
     }

@@ -56,9 +56,7 @@ public final class TermStarts {
     return timesMs.getOrDefault(revision, 0L);
   }
 
-  /**
-   * Returns the row of a position, followed by the starts. Version 0.4.0 reads only the position.
-   */
+  /** Returns the row of a position, followed by the starts. */
   synchronized byte[] toRow(AppliedIndex position) {
     ByteBuffer row =
         ByteBuffer.allocate(AppliedIndex.ROW_BYTES + timesMs.size() * PAIR_BYTES)

@@ -1,11 +1,14 @@
 package io.varve.cluster.standalone;
 
+import io.varve.cluster.migration.VersionCheck;
+import io.varve.cluster.migration.VersionCheck.OutdatedException;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.Handshake;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
 import io.varve.cluster.peer.PeerClient;
 import io.varve.model.StoreErrors;
+import io.varve.mvcc.schema.StoreFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -116,6 +119,7 @@ public final class BootstrapPreflight {
         if (incompatibility != null) {
           obstacles.add(incompatibility);
         }
+        VersionCheck.require(handshake.storeFormat(), StoreFormat.NEWEST); // as a single store has
       } catch (IOException e) {
         obstacles.add(unreachable(other, e));
       }
@@ -124,6 +128,9 @@ public final class BootstrapPreflight {
   }
 
   private static String unreachable(Member node, IOException cause) {
+    if (cause instanceof OutdatedException) {
+      return "Node %s is refused, because %s".formatted(node.describe(), cause.getMessage());
+    }
     return "Cannot reach node %s (%s). Start it, or remove it from the members file"
         .formatted(node.describe(), cause.getMessage());
   }

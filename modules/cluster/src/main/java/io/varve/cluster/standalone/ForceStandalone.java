@@ -20,6 +20,7 @@ import io.varve.model.api.StoreException;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.Replica;
+import io.varve.mvcc.schema.StoreFormat;
 import io.varve.store.StoreOpener;
 import java.io.IOException;
 import java.io.InputStream;
@@ -172,6 +173,7 @@ public final class ForceStandalone {
       Replica replica = store.replica();
       if (replica.position() != null) {
         requireTrusted(acceptsDataLoss);
+        store.raiseFormat(StoreFormat.NEWEST); // as a single store has, and the log may need
         catchUp(replica);
         boolean isFlushed = flushUnlessDamaged(store);
         if (isFlushed && mayLackCommits()) {
@@ -274,7 +276,7 @@ public final class ForceStandalone {
 
   private static void apply(LogEntryProto entry, Replica replica) {
     ByteString content = entry.getStateMachineLogEntry().getLogData();
-    if (entry.hasStateMachineLogEntry() && !RaftEntry.isPadding(content)) {
+    if (RaftEntry.hasRecords(content)) {
       RaftEntry decoded = RaftEntry.decode(content.asReadOnlyByteBuffer());
       if (decoded.term() == entry.getTerm()) {
         ReplicatedStore.apply(decoded.records(), replica);

@@ -10,8 +10,6 @@ import io.varve.cluster.model.NodeProfile;
 import io.varve.cluster.model.Quorum;
 import io.varve.cluster.model.ShutdownPhase;
 import io.varve.cluster.peer.PeerRegistry;
-import io.varve.cluster.replica.MemberReports;
-import io.varve.mvcc.schema.StoreFormat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Checks in advance whether the nodes have what they will need after a failover. Thread-safe. */
-public final class FailoverCheck implements MemberReports {
+public final class FailoverCheck {
   /*
    * A cluster in service uses only the links to its leader. After a failover it needs:
    *
@@ -53,9 +51,6 @@ public final class FailoverCheck implements MemberReports {
 
   /** The broken links from this node, as in {@link Handshake#linkProblems}. */
   private volatile Map<String, String> linkProblems = Map.of();
-
-  /** The newest format that the node reads which this leader is adding. */
-  private volatile int formatOfJoiningNode = StoreFormat.NEWEST;
 
   public FailoverCheck(
       String nodeId, ClusterMonitor monitor, PeerRegistry peers, Supplier<NodeProfile> profile) {
@@ -107,9 +102,7 @@ public final class FailoverCheck implements MemberReports {
     }
     String api = "the HTTP API of node " + member.id() + " at " + member.http();
     try {
-      String process = probe.processAt(member);
-      boolean isOlder = handshake.httpPort() == 0 && process == null;
-      return isOlder || handshake.process().equals(process)
+      return handshake.process().equals(probe.processAt(member))
           ? null
           : "finds another server in place of " + api;
     } catch (IOException e) {
@@ -170,32 +163,7 @@ public final class FailoverCheck implements MemberReports {
     return profiles;
   }
 
-  /** Runs the addition of a node. Meanwhile, the store keeps to the formats that the node reads. */
-  public void whileJoining(int formatOfNode, Runnable addition) {
-    formatOfJoiningNode = formatOfNode;
-    try {
-      addition.run();
-    } finally {
-      formatOfJoiningNode = StoreFormat.NEWEST;
-    }
-  }
-
-  @Override
-  public boolean allMembersRead(int format) {
-    long others =
-        peers.handshakes().stream().filter(other -> other.storeFormat() >= format).count();
-    return format <= formatOfJoiningNode
-        && !monitor.isForming()
-        && others + 1 == monitor.status().members().size()
-        && others == peers.profiles().size();
-  }
-
-  @Override
-  public void requireReadable(int format) {
-    peers.handshakes().forEach(other -> other.requireReads(format));
-  }
-
-  @Override
+  /** Whether all members respond, and have the same retention settings. */
   public boolean membersAgreeOnRetention() {
     Map<String, NodeProfile> profiles = profiles();
     return monitor.status().members().stream()

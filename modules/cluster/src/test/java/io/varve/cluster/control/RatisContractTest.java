@@ -8,7 +8,6 @@ import io.varve.cluster.model.Member;
 import io.varve.cluster.model.RaftView;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.raft.RaftSampler;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.testing.FreePorts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -85,7 +84,7 @@ final class RatisContractTest extends RaftContract {
 
   @Override
   void bootstrap(int node) {
-    servers.get(node).bootstrap(StoreFormat.NEWEST);
+    servers.get(node).bootstrap();
   }
 
   @Override

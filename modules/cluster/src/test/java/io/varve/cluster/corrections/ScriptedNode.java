@@ -90,7 +90,14 @@ final class ScriptedNode implements AutoCloseable {
     changes.accept(options);
     server =
         new CorrectedRaftServer(
-            SELF, GROUP, options, new Parameters(), _ -> new Machine(), (_, _) -> {}, List.of());
+            SELF,
+            GROUP,
+            options,
+            new Parameters(),
+            _ -> new Machine(),
+            (_, _) -> {},
+            _ -> false,
+            List.of());
     addGroup();
     division = requireNonNull(server.division());
     hooks.watch(log());

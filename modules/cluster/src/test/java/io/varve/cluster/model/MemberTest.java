@@ -3,7 +3,7 @@ package io.varve.cluster.model;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.cluster.peer.LegacyProtocol;
+import io.varve.cluster.migration.StoredHttpAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.apache.ratis.protocol.RaftPeer;
@@ -22,13 +22,16 @@ final class MemberTest {
     return new Member("n2", ADDRESS, http, true);
   }
 
-  /** Returns a member as a cluster with a node of version 0.4.0 records it. */
+  /** Returns a member as version 0.4.0 has recorded it. */
   private static Member recorded(Member member) {
     RaftPeer peer =
         ProtoUtils.toRaftPeer(
-            LegacyProtocol.withHttpAddress(member.toPeer("n2~disk"), member.httpAddress())
+            RaftPeer.newBuilder(member.toPeer("n2~disk"))
+                .setDataStreamAddress(member.http())
+                .setClientAddress(member.isHttpStated() ? member.http() : null)
+                .build()
                 .getRaftPeerProto());
-    return Member.of(peer, requireNonNull(LegacyProtocol.httpAddressIn(peer)));
+    return Member.of(peer, requireNonNull(StoredHttpAddress.in(peer)));
   }
 
   @Test

@@ -42,7 +42,7 @@ final class ForwardingTest {
             .build()
             .start();
     channel = channelTo(server.getPort());
-    stream = new ForwardingStream(channel, false, () -> {});
+    stream = new ForwardingStream(channel, () -> {});
     service.serve(
         KindCase.ETCD,
         (request, response) ->
@@ -151,17 +151,11 @@ final class ForwardingTest {
       ManagedChannel stuck = channelTo(hanging.getLocalPort());
 
       try (ForwardedCall call =
-          new ForwardingStream(stuck, false, stuck::shutdownNow).start(echo("late"))) {
+          new ForwardingStream(stuck, stuck::shutdownNow).start(echo("late"))) {
         assertThat(call.withdraw()).isTrue();
       }
 
       assertThat(stuck.isShutdown()).isTrue();
     }
-  }
-
-  @Test
-  void call_inTheEncodingOfVersion040_isServed() {
-    assertThat(text(new ForwardingStream(channel, true, () -> {}).start(echo("old"))))
-        .isEqualTo("old");
   }
 }

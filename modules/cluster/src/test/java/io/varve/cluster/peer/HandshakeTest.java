@@ -1,17 +1,13 @@
 package io.varve.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.BytesValue;
 import io.varve.cluster.model.Handshake;
 import io.varve.cluster.model.HttpAddress;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
 import io.varve.cluster.model.NodeProfile;
 import io.varve.cluster.model.ShutdownPhase;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -91,41 +87,5 @@ final class HandshakeTest {
             Map.of("n2~a1", new HttpAddress("proxy:80", true)));
     assertThat(HandshakeCodec.decode(HandshakeCodec.encode(sent, 1_000), 900, 1_100))
         .isEqualTo(sent);
-  }
-
-  /**
-   * Returns a handshake that has traveled in the encoding of version 0.4.0, without its last bytes.
-   */
-  private static Handshake legacy(Handshake sent, int missingBytes) throws IOException {
-    var method = LegacyProtocol.handshake();
-    ByteString bytes =
-        BytesValue.parseFrom(method.streamResponse(HandshakeCodec.encode(sent, 1_000))).getValue();
-    return HandshakeCodec.decode(
-        method.parseResponse(
-            BytesValue.of(bytes.substring(0, bytes.size() - missingBytes))
-                .toByteString()
-                .newInput()),
-        900,
-        1_100);
-  }
-
-  @Test
-  void handshake_ofVersion040_hasNoProfile() throws IOException {
-    Map<String, String> links = Map.of("n2", "broken");
-
-    assertThat(
-            legacy(HERE.withLinks(1, links, new NodeProfile(Map.of(), Set.of("a")), Map.of()), 0))
-        .isEqualTo(HERE.withLinks(1, links, NodeProfile.NONE, Map.of()));
-  }
-
-  @Test
-  void handshake_ofAVersionThatReportsNoLinks_hasNoHttpPort() throws IOException {
-    assertThat(legacy(HERE, 2 * Integer.BYTES))
-        .isEqualTo(HERE.withLinks(0, Map.of(), NodeProfile.NONE, Map.of()));
-  }
-
-  @Test
-  void handshake_ofAnOlderVersion_isRefusedWithTheRemedy() {
-    assertThatThrownBy(() -> legacy(HERE, 30)).hasMessageContaining("0.3.0 or newer");
   }
 }

@@ -101,9 +101,6 @@ final class FailoverCheckTest {
     assertThat(FailoverCheck.linkProblem(up, current, _ -> "p2")).isNull();
     assertThat(FailoverCheck.linkProblem(up, current, _ -> "p3")).contains("another server");
     assertThat(FailoverCheck.linkProblem(up, current, _ -> null)).contains("another server");
-    assertThat(FailoverCheck.linkProblem(up, second(0, 0, Map.of()), _ -> null))
-        .as("version 0.3.0 does not name its process")
-        .isNull();
   }
 
   @Test

@@ -7,9 +7,9 @@ import io.varve.model.IdempotencyRecord;
  * The account to which an idempotency record is charged. Each caller has one account for its
  * requests and transactions, and one for the slots of its clients.
  *
- * <p>A record of version 0.4.0 has no field for its account. The last three digits of its retention
- * in milliseconds name one of a thousand <em>older accounts</em>, which callers may have to share.
- * A cluster writes such records until all its members know the field.
+ * <p>An older record has no field for its account. The last three digits of its retention in
+ * milliseconds name one of a thousand <em>older accounts</em>, which callers may have to share. The
+ * slot of a client stays in its older account until the client gets a new id.
  *
  * @param number 1,000 plus twice the hash of the caller, plus 1 for slots. For an older account, a
  *     short hash, plus 500 for slots. The hash of the anonymous caller is 0
@@ -17,8 +17,8 @@ import io.varve.model.IdempotencyRecord;
 public record IdempotencyAccount(long number) {
 
   /**
-   * The account of anonymous requests, of the server's own records, and of records that version
-   * 0.3.0 wrote.
+   * The account of anonymous requests, of the server's own records, and of records that name no
+   * account at all.
    */
   public static final IdempotencyAccount DEFAULT = new IdempotencyAccount(0);
 
@@ -64,12 +64,6 @@ public record IdempotencyAccount(long number) {
     long keepMs = Math.min(record.keepMs(), Long.MAX_VALUE - OLDER_ACCOUNTS);
     return new IdempotencyRecord(
         record.id(), keepMs + Math.floorMod(number - keepMs, OLDER_ACCOUNTS), record.content());
-  }
-
-  /** Returns the account that version 0.4.0 uses in place of this account. */
-  public IdempotencyAccount toOlder() {
-    long shortHash = isAnonymous() ? 0 : 1 + (hash() - 1) % (FIRST_OLDER_SLOTS - 1);
-    return new IdempotencyAccount(shortHash + (isOfSlots() ? FIRST_OLDER_SLOTS : 0));
   }
 
   public boolean isOlder() {

@@ -4,8 +4,6 @@ import io.varve.model.KeyRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The logged state of retention. Only the leader of a cluster logs more than the policy. Immutable.
@@ -42,18 +40,6 @@ public record RetentionState(
     return logged.keepAge().equals(FORMER_DEFAULT_AGE)
         ? new RetentionPolicy(logged.keepVersions(), null, null, null)
         : RetentionPolicy.of(logged);
-  }
-
-  /**
-   * Returns the retention that {@link #policyOf} converts to {@code policy}, or null if no
-   * retention converts to this policy.
-   */
-  public static @Nullable Retention retentionOf(RetentionPolicy policy) {
-    Retention ofAll =
-        new Retention(
-            policy.defaultRetention().keepVersions(),
-            Objects.requireNonNullElse(policy.keepAge(), FORMER_DEFAULT_AGE));
-    return policyOf(ofAll).equals(policy) ? ofAll : null;
   }
 
   /** Returns this state under another policy, without cutoffs. */

@@ -6,7 +6,6 @@ import io.varve.model.KeyRange;
 import io.varve.model.history.SafePoints;
 import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.read.SnapshotRegistry;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
@@ -20,7 +19,7 @@ import io.varve.storage.SstIngestion;
  * points of the plan, and keeps the versions that the returned revisions need. Used by one
  * maintenance thread.
  */
-public record GcSafePoint(StoreMeta meta, StoreFormat format, SnapshotRegistry snapshots) {
+public record GcSafePoint(StoreMeta meta, SnapshotRegistry snapshots) {
   public SafePoints current() {
     return snapshots.safePoints();
   }

@@ -14,7 +14,6 @@ import io.varve.storage.ColumnFamily;
 import io.varve.storage.MeteredIterator;
 import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageService;
-import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,21 +30,14 @@ public final class TableConversion {
   private final StorageService storage;
   private final StoreFormat format;
   private final GarbageCompactor garbage;
-  private final IntPredicate allMembersRead;
 
   private String lastObstacle = "";
 
-  /** Creates the conversion. {@code allMembersRead} tests a version of the format. */
-  public TableConversion(
-      VersionTables tables,
-      StoreFormat format,
-      GarbageCompactor garbage,
-      IntPredicate allMembersRead) {
+  public TableConversion(VersionTables tables, StoreFormat format, GarbageCompactor garbage) {
     this.tables = tables;
     this.storage = tables.storage();
     this.format = format;
     this.garbage = garbage;
-    this.allMembersRead = allMembersRead;
   }
 
   /** Takes steps, if any are left, until the time of {@code run} is over. */
@@ -73,11 +65,7 @@ public final class TableConversion {
 
   private boolean mayStep(long budgetBytes) {
     String obstacle = "";
-    if (format.version() < StoreFormat.CURRENT_TABLE
-        && !allMembersRead.test(StoreFormat.CURRENT_TABLE)) {
-      obstacle = "until all members of the cluster run this version, and respond";
-    } else if (budgetBytes
-        < Math.min(MeteredIterator.MAX_STEP_BYTES, storage.stats().totalSstBytes())) {
+    if (budgetBytes < Math.min(MeteredIterator.MAX_STEP_BYTES, storage.stats().totalSstBytes())) {
       obstacle =
           "for space. Delete old checkpoints, enlarge the volume, or raise"
               + " varve.disk.max-store-bytes";

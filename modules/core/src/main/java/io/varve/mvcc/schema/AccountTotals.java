@@ -94,10 +94,6 @@ final class AccountTotals {
     return slotBytes.get();
   }
 
-  boolean hasOnlyOlderAccounts() {
-    return byAccount.keySet().stream().allMatch(IdempotencyAccount::isOlder);
-  }
-
   /**
    * Encodes the row that accompanies the row {@code total}, or returns null if no account has a
    * record.

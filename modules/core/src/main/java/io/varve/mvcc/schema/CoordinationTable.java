@@ -23,7 +23,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +43,6 @@ public final class CoordinationTable {
   private static final byte PREFIX = 'q';
 
   private final StorageService storage;
-  private final BooleanSupplier isSupported;
   private final ConcurrentNavigableMap<Key, Unflushed> unflushed = new ConcurrentSkipListMap<>();
   private volatile long lastRevision;
 
@@ -53,15 +51,12 @@ public final class CoordinationTable {
 
   private record Unflushed(long revision, @Nullable Value value) {}
 
-  /** {@code isSupported} tells whether all members of the cluster read these rows. */
-  public CoordinationTable(StorageService storage, BooleanSupplier isSupported) {
+  public CoordinationTable(StorageService storage) {
     this.storage = storage;
-    this.isSupported = isSupported;
   }
 
-  /** Whether all members of the cluster are known to read commits with these rows. */
   public boolean isSupported() {
-    return isSupported.getAsBoolean();
+    return true;
   }
 
   /** Applies the rows of a commit. The caller holds the commit lock. */

@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -90,10 +89,6 @@ public final class IdempotencyTable {
   private final InstantSource clock;
   private final InstantSource expiryClock;
   private final IdempotencyLimits limits;
-  private final BooleanSupplier mayBeginAccountField;
-
-  /** Whether records name their account in a field. Once true, it stays true. */
-  private volatile boolean hasAccountField;
 
   /**
    * Idempotency records that have no row yet. Added under the commit lock, removed by the flush.
@@ -160,22 +155,18 @@ public final class IdempotencyTable {
    * @param clock the clock of the store
    * @param expiryClock the clock by which records expire. In a cluster, this clock shows the time
    *     of the newest commit since the store was opened, and can therefore be far behind.
-   * @param mayBeginAccountField whether every reader of the log knows the field for the account
    */
   public IdempotencyTable(
       StorageService storage,
       InstantSource clock,
       InstantSource expiryClock,
-      IdempotencyLimits limits,
-      BooleanSupplier mayBeginAccountField) {
+      IdempotencyLimits limits) {
     this.storage = storage;
     this.clock = clock;
     this.expiryClock = expiryClock;
     this.limits = limits;
     this.total = readTotal();
     this.accounts = readAccounts(total);
-    this.mayBeginAccountField = mayBeginAccountField;
-    this.hasAccountField = !accounts.hasOnlyOlderAccounts();
     byte[] expired = storage.get(ColumnFamily.META, EXPIRED_KEY);
     this.expiredUpToMs = expired == null ? 0 : longOf(expired);
   }
@@ -210,9 +201,6 @@ public final class IdempotencyTable {
   public void add(LogRecord logged) {
     for (IdempotencyRecord entry : logged.idempotencyRecords()) {
       var added = new CommittedIdempotencyRecord(entry, logged.revision(), logged.timeMs());
-      if (!hasAccountField && entry.account() != 0) {
-        hasAccountField = true;
-      }
       recentAccounts.add(added);
       CommittedIdempotencyRecord before = recent.put(entry.id(), added);
       if (before != null) {
@@ -251,18 +239,12 @@ public final class IdempotencyTable {
 
   /** Returns the account for the new idempotency keys and transaction outcomes of a caller. */
   public IdempotencyAccount requestsOf(String callerId) {
-    return storable(IdempotencyAccount.ofRequests(callerId));
+    return IdempotencyAccount.ofRequests(callerId);
   }
 
   /** Returns the account for the new slots of a caller's clients. */
   public IdempotencyAccount slotsOf(String callerId) {
-    return storable(IdempotencyAccount.ofSlots(callerId));
-  }
-
-  private IdempotencyAccount storable(IdempotencyAccount account) {
-    return account.isOlder() || hasAccountField || mayBeginAccountField.getAsBoolean()
-        ? account
-        : account.toOlder();
+    return IdempotencyAccount.ofSlots(callerId);
   }
 
   /**

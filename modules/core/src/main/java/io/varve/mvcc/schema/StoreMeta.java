@@ -100,12 +100,12 @@ public record StoreMeta(StorageService storage) {
   /**
    * Creates the rows of a new store, or checks the rows of an existing store. Returns the store id.
    */
-  public StoreId openOrCreate(StoreId idOfNewStore) {
+  public StoreId openOrCreate(StoreId idOfNewStore, int formatOfNewStore) {
     byte[] format = get(StoreFormat.key());
     byte[] id = get(STORE_ID_KEY);
     if (format == null && id == null) {
       StorageBatch rows = new StorageBatch();
-      put(rows, StoreFormat.key(), StoreFormat.row(StoreFormat.NEWEST));
+      put(rows, StoreFormat.key(), StoreFormat.row(formatOfNewStore));
       put(rows, STORE_ID_KEY, ascii(idOfNewStore.text()));
       write(rows);
       return idOfNewStore;

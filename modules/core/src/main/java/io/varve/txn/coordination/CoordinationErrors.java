@@ -16,6 +16,10 @@ public final class CoordinationErrors {
             .formatted(id, queue));
   }
 
+  static StoreException notSupported() {
+    return StoreErrors.unavailable("Locks and queues are not supported.");
+  }
+
   public static StoreException lockLost(ResourceName lock, long token) {
     return StoreErrors.of(
         ErrorCode.LOCK_LOST,
@@ -36,18 +40,5 @@ public final class CoordinationErrors {
     return StoreErrors.of(
         ErrorCode.CALL_FINISHED,
         "The request with this requestId was released. Use a new id for each wait.");
-  }
-
-  static StoreException heldByOldClient(ResourceName lock) {
-    return StoreErrors.of(
-        ErrorCode.PRECONDITION_FAILED,
-        "A client of version 0.4.0 holds or awaits the lock %s. Stop that client, and wait until the keys below %s/_leases/ have expired."
-            .formatted(lock, lock));
-  }
-
-  static StoreException notSupported() {
-    return StoreErrors.unavailable(
-        "Locks and queues start once every member has reported version 0.5.0. Finish the upgrade;"
-            + " varve member ls shows the versions.");
   }
 }

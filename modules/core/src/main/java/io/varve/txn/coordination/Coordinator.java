@@ -59,10 +59,9 @@ public final class Coordinator {
 
   /**
    * Returns an id that no committed job has, because each job is committed above the revision of
-   * its id. Throws {@code STORE_UNAVAILABLE} while a member of the cluster does not know queues.
+   * its id.
    */
   public JobId newJobId() {
-    drafts.requireSupported();
     long revision = store.lastAssigned().value();
     return lastId.updateAndGet(
         last ->

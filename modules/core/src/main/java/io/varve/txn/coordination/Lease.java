@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param storeId the store that granted the lease, which a restore changes
  * @param storedMs when this row was written
  * @param callerId the caller whose share the lease uses; empty without authentication, and in a row
- *     of version 0.5.0. That version ignores this last field
+ *     that ends before this field
  */
 record Lease(
     long token,

@@ -2,12 +2,8 @@ package io.varve.txn.coordination;
 
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.RevisionKey;
-import io.varve.model.ScanOptions;
-import io.varve.model.ScanPage;
 import io.varve.model.capacity.TableUsage;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.read.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -47,11 +43,9 @@ public final class Locks {
 
   /**
    * Acquires a lock after all earlier waiters, and returns a token above all earlier tokens.
-   * Returns null if the wait ends first. Throws {@code PRECONDITION_FAILED} while a client of 0.4.0
-   * uses the lock.
+   * Returns null if the wait ends first.
    */
   public @Nullable Granted<Long> acquire(LeaseRequest request) {
-    requireNoOldLease(request.name());
     Key row = RowKeys.lock(request.name());
     return drafts.await(
         row,
@@ -65,18 +59,6 @@ public final class Locks {
                   : held.lease().requestId().equals(request.id());
           return isDue ? Optional.of(leases.grant(draft, row, request)) : Optional.empty();
         });
-  }
-
-  private void requireNoOldLease(ResourceName lock) {
-    Key prefix = Key.of(lock + "/_leases/");
-    try (Snapshot newest = store.snapshot()) {
-      ScanPage first =
-          newest.asOf(store.clock().millis()).scan(KeyRange.prefix(prefix), ScanOptions.first(1));
-      if (first.entries().stream()
-          .anyMatch(entry -> prefix.equals(RevisionKey.prefixOf(entry.key())))) {
-        throw CoordinationErrors.heldByOldClient(lock);
-      }
-    }
   }
 
   /**

@@ -19,7 +19,6 @@ import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.Expiry;
 import io.varve.mvcc.schema.ExpiryTable;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
@@ -245,7 +244,7 @@ final class LongKeysTest {
     StoreMeta meta = new StoreMeta(storage);
     return new PruneStep(
         storage,
-        new GcSafePoint(meta, new StoreFormat(meta), snapshots),
+        new GcSafePoint(meta, snapshots),
         new ExpiryTable(storage, new ManualClock(0)),
         new GarbageCompactor(storage, () -> 0),
         () -> NEWEST,

@@ -12,7 +12,6 @@ import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.ExpiryTable;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
@@ -163,7 +162,7 @@ final class PruneStepTest {
     StoreMeta meta = new StoreMeta(storage);
     return new PruneStep(
         storage,
-        new GcSafePoint(meta, new StoreFormat(meta), snapshots),
+        new GcSafePoint(meta, snapshots),
         new ExpiryTable(storage, new ManualClock(0)),
         new GarbageCompactor(storage, () -> 0),
         () -> NEWEST,

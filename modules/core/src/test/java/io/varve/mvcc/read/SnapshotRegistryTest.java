@@ -13,7 +13,6 @@ import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.model.history.SafePoints;
 import io.varve.mvcc.gc.GcSafePoint;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
@@ -48,7 +47,7 @@ final class SnapshotRegistryTest {
   }
 
   private GcSafePoint safePoint(StoreMeta meta) {
-    return new GcSafePoint(meta, new StoreFormat(meta), registry);
+    return new GcSafePoint(meta, registry);
   }
 
   @Test

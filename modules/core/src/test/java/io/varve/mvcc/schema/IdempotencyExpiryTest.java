@@ -37,8 +37,7 @@ final class IdempotencyExpiryTest {
           }
         };
     var clock = new ManualClock(END_MS);
-    var table =
-        new IdempotencyTable(counting, clock, clock, IdempotencyLimits.DEFAULTS, () -> true);
+    var table = new IdempotencyTable(counting, clock, clock, IdempotencyLimits.DEFAULTS);
 
     assertThat(table.expireOverdue()).isEqualTo(RECORDS);
 

@@ -10,7 +10,7 @@ public final class OlderStores {
   /** Gives a store that has flushed nothing an older format, from its next opening on. */
   public static void setFormat(StorageService storage, int version) {
     var meta = new StoreMeta(storage);
-    var _ = meta.openOrCreate(StoreId.of(1));
+    var _ = meta.openOrCreate(StoreId.of(1), StoreFormat.NEWEST);
     meta.writeFormat(version);
   }
 }

@@ -44,7 +44,7 @@ final class StoreMetaTest {
 
   @Test
   void openOrCreate_goldenBytes() {
-    assertThat(meta.openOrCreate(ID)).isEqualTo(ID);
+    assertThat(meta.openOrCreate(ID, StoreFormat.NEWEST)).isEqualTo(ID);
 
     assertThat(rows())
         .containsExactly("format=0000000b", "store-id=" + hexOfText("0000000000abcdef"));
@@ -52,17 +52,20 @@ final class StoreMetaTest {
 
   @Test
   void openOrCreate_existingStore_keepsItsId() {
-    meta.openOrCreate(ID);
+    meta.openOrCreate(ID, StoreFormat.NEWEST);
 
-    assertThat(meta.openOrCreate(StoreId.of(1))).isEqualTo(ID);
+    assertThat(meta.openOrCreate(StoreId.of(1), StoreFormat.NEWEST)).isEqualTo(ID);
   }
 
   @Test
   void openOrCreate_unknownFormat() {
-    meta.openOrCreate(ID);
+    meta.openOrCreate(ID, StoreFormat.NEWEST);
     write(text("format"), hex("0000000c"));
 
-    assertThat(StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID)).context())
+    assertThat(
+            StoreFailure.expect(
+                    ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID, StoreFormat.NEWEST))
+                .context())
         .containsEntry("found", 12)
         .containsEntry("known", 11);
   }
@@ -70,10 +73,13 @@ final class StoreMetaTest {
   @ParameterizedTest
   @ValueSource(strings = {"00000000", "00000001"})
   void openOrCreate_earlierFormat(String format) {
-    meta.openOrCreate(ID);
+    meta.openOrCreate(ID, StoreFormat.NEWEST);
     write(text("format"), hex(format));
 
-    assertThat(StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID)).detail())
+    assertThat(
+            StoreFailure.expect(
+                    ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID, StoreFormat.NEWEST))
+                .detail())
         .contains("Run the version of Varve that wrote it");
     assertThat(rows()).contains("format=" + format);
   }
@@ -82,12 +88,13 @@ final class StoreMetaTest {
   void openOrCreate_formatWithoutAnId() {
     write(text("format"), hex("00000003"));
 
-    StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> meta.openOrCreate(ID));
+    StoreFailure.expect(
+        ErrorCode.STORAGE_CORRUPTED, () -> meta.openOrCreate(ID, StoreFormat.NEWEST));
   }
 
   @Test
   void log_goldenBytes() {
-    meta.openOrCreate(ID);
+    meta.openOrCreate(ID, StoreFormat.NEWEST);
     assertThat(meta.log()).isEqualTo(new StoreMeta.LogRow(1, false));
     assertThat(meta.logName()).as("there is none").isNull();
 
@@ -104,7 +111,7 @@ final class StoreMetaTest {
 
   @Test
   void resetForRestore_keepsTheLineageId() {
-    meta.openOrCreate(ID);
+    meta.openOrCreate(ID, StoreFormat.NEWEST);
     LostRevisions gone = new LostRevisions(new Revision(1), new Revision(1));
     assertThat(meta.lineageId()).isEqualTo(ID);
 
@@ -112,12 +119,12 @@ final class StoreMetaTest {
     meta.resetForRestore(StoreId.of(2), gone, 0, HOLD, null);
 
     assertThat(meta.lineageId()).isEqualTo(ID);
-    assertThat(meta.openOrCreate(StoreId.of(3))).isEqualTo(StoreId.of(2));
+    assertThat(meta.openOrCreate(StoreId.of(3), StoreFormat.NEWEST)).isEqualTo(StoreId.of(2));
   }
 
   @Test
   void resetForRestore_recordsTheRestoredRevision() {
-    meta.openOrCreate(ID);
+    meta.openOrCreate(ID, StoreFormat.NEWEST);
     assertThat(meta.restoredRevision()).isNull();
 
     var gone = new LostRevisions(new Revision(5), new Revision(9));
@@ -131,7 +138,7 @@ final class StoreMetaTest {
 
   @Test
   void resetForRestore_recordsTheReplacedLog() {
-    meta.openOrCreate(ID);
+    meta.openOrCreate(ID, StoreFormat.NEWEST);
     meta.markLogCreated(new StoreMeta.LogRow(7, false));
     LostRevisions gone = new LostRevisions(new Revision(5), new Revision(5));
 
@@ -150,7 +157,7 @@ final class StoreMetaTest {
   void openOrCreate_storeIdWithoutAFormat_isRefused() {
     write(text("store-id"), text("0000000000abcdef"));
 
-    StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID));
+    StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID, StoreFormat.NEWEST));
   }
 
   @Test
@@ -227,7 +234,7 @@ final class StoreMetaTest {
     "log, 0000000000000001"
   })
   void read_damagedRow(String name, String row) {
-    meta.openOrCreate(ID);
+    meta.openOrCreate(ID, StoreFormat.NEWEST);
     write(text(name), hex(row));
 
     StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> read(name));
@@ -235,7 +242,7 @@ final class StoreMetaTest {
 
   private @Nullable Object read(String name) {
     return switch (name) {
-      case "format" -> meta.openOrCreate(ID);
+      case "format" -> meta.openOrCreate(ID, StoreFormat.NEWEST);
       case "ceiling" -> meta.ceiling();
       case "retention", "retention-state" -> meta.retention();
       case "log" -> meta.log();
@@ -245,10 +252,11 @@ final class StoreMetaTest {
 
   @Test
   void read_damagedStoreId() {
-    meta.openOrCreate(ID);
+    meta.openOrCreate(ID, StoreFormat.NEWEST);
     write(text("store-id"), text("0000"));
 
-    StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, () -> meta.openOrCreate(ID));
+    StoreFailure.expect(
+        ErrorCode.STORAGE_CORRUPTED, () -> meta.openOrCreate(ID, StoreFormat.NEWEST));
   }
 
   @Test

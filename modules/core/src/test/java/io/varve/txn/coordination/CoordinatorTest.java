@@ -460,6 +460,7 @@ final class CoordinatorTest {
             });
     store.flush();
     assertThat(TableState.read(storage).hasOneTable()).isTrue();
+    store.raiseFormat(StoreFormat.PRECEDING); // as the opening does
 
     List<JobId> added = add(2, Duration.ZERO);
     store.flush();
@@ -468,7 +469,6 @@ final class CoordinatorTest {
 
     assertThat(jobs()).map(Job::id).isEqualTo(added);
     assertThat(TableState.read(storage).keys()).isOne();
-    assertThat(store.formatVersion()).isEqualTo(StoreFormat.COORDINATION);
   }
 
   private static LeaseRequest requestOf(String caller, String id) {
