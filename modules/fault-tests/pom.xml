@@ -20,7 +20,7 @@
     <varve.tags.smoke>smoke</varve.tags.smoke>
     <maven.install.skip>true</maven.install.skip>
     <!-- Error Prone reads the code that judges correctness, not the commands that print its verdict. -->
-    <error-prone.module>-XepExcludedPaths:.*/(?:ClusterFaults|Histories|PowerCuts)Command.java</error-prone.module>
+    <error-prone.module>-XepExcludedPaths:.*/(?:Fault|ClusterFaults|Histories|PowerCuts)Command.java</error-prone.module>
   </properties>
 
   <dependencies>

@@ -1,31 +1,28 @@
 package io.varve.faults;
 
+import io.varve.faults.cluster.Cluster;
 import io.varve.faults.cluster.ClusterSetup;
 import io.varve.faults.cluster.ClusterSetup.Product;
+import io.varve.faults.cluster.EtcdWorkload;
 import io.varve.faults.cluster.Fault;
 import io.varve.faults.cluster.FaultReport;
 import io.varve.faults.cluster.FaultRun;
 import io.varve.faults.cluster.Sandbox;
+import io.varve.faults.cluster.Workload;
+import io.varve.faults.histories.ClusterWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalTime;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.stream.Stream;
+import java.util.SplittableRandom;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** Injects faults into a cluster, checks its responses, and measures its availability. */
 @CommandLine.Command(
     name = "cluster-faults",
-    sortOptions = false,
-    showDefaultValues = true,
-    mixinStandardHelpOptions = true,
     description = {
       "Injects faults into a cluster on this machine, while clients check every response and"
           + " measure the availability. See modules/fault-tests/README.md.",
@@ -33,13 +30,12 @@ import picocli.CommandLine.Option;
       "As root on Linux it runs in namespaces of its own. Otherwise it has no faults of network and"
           + " disk."
     },
-    exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:PASS: nothing was lost, stale or doubled, and the sound nodes accepted writes",
       "1:FAIL",
       "2:wrong arguments"
     })
-final class ClusterFaultsCommand implements Callable<Integer> {
+final class ClusterFaultsCommand extends FaultCommand {
   private static final class Server {
     @Option(names = "--jar", paramLabel = "FILE", description = "The jar of the service.")
     private Path jar;
@@ -54,11 +50,9 @@ final class ClusterFaultsCommand implements Callable<Integer> {
   private static final class Labels implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
-      return Stream.of(Fault.values()).map(Fault::label).iterator();
+      return Fault.ofCluster().stream().map(Fault::toString).iterator();
     }
   }
-
-  @CommandLine.Spec private CommandSpec spec;
 
   @CommandLine.ArgGroup(multiplicity = "1")
   private Server server;
@@ -80,7 +74,7 @@ final class ClusterFaultsCommand implements Callable<Integer> {
       paramLabel = "NAME",
       completionCandidates = Labels.class,
       description = "Which ones, in random order. Default: all of ${COMPLETION-CANDIDATES}.")
-  private List<String> labels;
+  private List<Fault> faults;
 
   @Option(
       names = "--rounds",
@@ -103,111 +97,60 @@ final class ClusterFaultsCommand implements Callable<Integer> {
       description = "The most operations per second of all checking clients together.")
   private int pace = 50;
 
-  @Option(names = "--seed", paramLabel = "N", description = "Of the random choices.")
-  private long seed = 1;
-
-  @Option(
-      names = "--java-options",
-      split = " ",
-      paramLabel = "TEXT",
-      defaultValue = "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1",
-      description = "For the nodes.")
-  private List<String> javaOptions;
-
-  @Option(
-      names = "--out",
-      paramLabel = "DIR",
-      description = "Receives a new directory with the report and the logs of the nodes.")
-  private Path out = Path.of("target", "cluster-faults");
-
-  /** Returns the command that starts the service from its jar, without settings. */
-  static List<String> server(Path jar, List<String> javaOptions) {
-    List<String> server = new ArrayList<>();
-    server.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    server.add("--enable-native-access=ALL-UNNAMED");
-    server.add("--sun-misc-unsafe-memory-access=allow");
-    server.addAll(javaOptions);
-    server.add("-jar");
-    server.add(jar.toAbsolutePath().toString());
-    return server;
-  }
-
-  /** Runs the current command line again in a sandbox, and returns its exit code. */
-  static int runInSandbox(CommandSpec spec) throws IOException {
-    return Sandbox.run(FaultTestsMain.class, arguments(spec));
-  }
-
-  /** Makes sure that an interrupted run leaves no nodes behind, least of all paused ones. */
-  static void killNodesOnExit() {
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
-  }
-
-  private static List<String> arguments(CommandSpec spec) {
-    return spec.root().commandLine().getParseResult().originalArgs();
+  ClusterFaultsCommand() {
+    super("cluster-faults");
   }
 
   @Override
   public Integer call() throws IOException {
     ClusterSetup setup = setup();
     if (Sandbox.canEnter()) {
-      return runInSandbox(spec);
+      return runInSandbox();
     }
     FaultRun.Plan plan = plan();
-    Path directory = Files.createTempDirectory(Files.createDirectories(out), "run-");
-    print("The report and the logs of the nodes go to " + directory + ".");
-    killNodesOnExit();
-    FaultReport report = FaultRun.run(plan, setup, directory, ClusterFaultsCommand::print);
-    String page = report.toMarkdown("fault-tests.jar " + String.join(" ", arguments(spec)));
+    Path directory = beginRun();
+    FaultReport report;
+    try (Cluster cluster = new Cluster(directory, setup, plan.faults())) {
+      cluster.start();
+      try (Workload work = startClients(cluster, directory)) {
+        report =
+            new FaultRun(plan, cluster, work, FaultCommand::print).run((_, round) -> round.run());
+      }
+    }
+    String page = report.toMarkdown("fault-tests.jar " + String.join(" ", arguments()));
     Files.writeString(directory.resolve("report.md"), page);
     System.out.print("\n" + page);
     return report.isPass() ? 0 : 1;
   }
 
-  /** Prints a line with the time, by which it can be found in the logs of the nodes. */
-  static void print(String line) {
-    System.out.printf("%tT %s%n", LocalTime.now(), line);
+  private Workload startClients(Cluster cluster, Path directory) throws IOException {
+    if (usesEtcdApi) {
+      return new EtcdWorkload(cluster, pace, new SplittableRandom(seed));
+    }
+    return server.etcd == null ? new ClusterWorkload(cluster.apis(), pace, seed, directory) : null;
   }
 
   private ClusterSetup setup() {
-    Path program = server.jar == null ? server.etcd : server.jar;
-    require(Files.isRegularFile(program), "There is no file " + program + ".");
     require(nodes == 3 || nodes == 5, "--nodes must be 3 or 5.");
     require(server.etcd == null || !usesTls, "--tls cannot be combined with --etcd.");
     return server.etcd == null
-        ? new ClusterSetup(Product.VARVE, server(program, javaOptions), nodes, usesTls, usesEtcdApi)
-        : new ClusterSetup(
-            Product.ETCD, List.of(program.toAbsolutePath().toString()), nodes, false, usesEtcdApi);
+        ? new ClusterSetup(
+            Product.VARVE, java("-jar", existing(server.jar)), nodes, usesTls, usesEtcdApi)
+        : new ClusterSetup(Product.ETCD, List.of(existing(server.etcd)), nodes, false, usesEtcdApi);
   }
 
   private FaultRun.Plan plan() {
-    List<String> possible =
-        Fault.available().stream()
-            .filter(fault -> server.etcd == null || usesEtcdApi || !fault.isQuiet())
-            .map(Fault::label)
-            .toList();
-    List<String> chosen = labels == null ? possible : labels;
-    require(
-        possible.containsAll(chosen),
-        "This run can have the faults " + possible + ". Those of network and disk need root.");
+    List<Fault> chosen =
+        choose(
+            faults,
+            Fault.available().stream()
+                .filter(fault -> server.etcd == null || usesEtcdApi || !fault.isQuiet())
+                .toList());
     int count = rounds == null ? chosen.size() : rounds;
     require(
         count > 0 && holdSeconds > 0 && giveUpSeconds > 0 && pace > 0,
         "--rounds, --hold, --give-up and --pace must be at least 1.");
-    return new FaultRun.Plan(
-        chosen.stream().map(Fault::of).toList(),
-        count,
-        Duration.ofSeconds(holdSeconds),
-        Duration.ofSeconds(giveUpSeconds),
-        pace,
-        seed);
-  }
-
-  private void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new CommandLine.ParameterException(spec.commandLine(), otherwise);
-    }
+    return FaultRun.Plan.shuffled(
+        chosen, count, Duration.ofSeconds(holdSeconds), Duration.ofSeconds(giveUpSeconds), seed);
   }
 }

@@ -1,39 +1,36 @@
 package io.varve.faults;
 
-import io.varve.faults.cluster.FaultTarget;
+import io.varve.faults.cluster.Api;
+import io.varve.faults.cluster.Cluster;
+import io.varve.faults.cluster.ClusterSetup;
+import io.varve.faults.cluster.Fault;
 import io.varve.faults.cluster.Sandbox;
 import io.varve.faults.histories.HistoryRun;
 import io.varve.faults.histories.Verdict;
 import io.varve.faults.histories.Workload;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
+import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** Records histories of transactions under faults, and checks them. */
 @CommandLine.Command(
     name = "histories",
-    sortOptions = false,
-    showDefaultValues = true,
-    mixinStandardHelpOptions = true,
     description = {
       "Records transactions through the HTTP API in the history format of Jepsen, while faults"
           + " happen, and checks their order and their revisions. See"
           + " docs/internals/correctness.md."
     },
-    exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:PASS: all histories are valid",
       "1:FAIL, or the run did not complete",
       "2:wrong arguments, or a file that is no history"
     })
-final class HistoriesCommand implements Callable<Integer> {
+final class HistoriesCommand extends FaultCommand {
   private enum Isolation {
     SERIALIZABLE,
     SNAPSHOT
@@ -58,15 +55,6 @@ final class HistoriesCommand implements Callable<Integer> {
     private List<Path> files;
   }
 
-  private static final class WorkloadName implements CommandLine.ITypeConverter<Workload> {
-    @Override
-    public Workload convert(String label) {
-      return Workload.valueOf(label.toUpperCase(Locale.ROOT).replace('-', '_'));
-    }
-  }
-
-  @CommandLine.Spec private CommandLine.Model.CommandSpec spec;
-
   @CommandLine.ArgGroup(multiplicity = "1")
   private Source source;
 
@@ -79,7 +67,6 @@ final class HistoriesCommand implements Callable<Integer> {
       names = "--workloads",
       split = ",",
       paramLabel = "NAME",
-      converter = WorkloadName.class,
       defaultValue = "list-append,registers,bank,ranges",
       description = "They run at the same time.")
   private List<Workload> workloads;
@@ -90,7 +77,7 @@ final class HistoriesCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "NAME",
       description = "Which ones, in this order; none without a name. Default: all of the target.")
-  private List<String> faults;
+  private List<Fault> faults;
 
   @Option(names = "--rounds", paramLabel = "N", description = "Faults, one after the other.")
   private int rounds = 15;
@@ -125,28 +112,18 @@ final class HistoriesCommand implements Callable<Integer> {
       description = "SNAPSHOT accepts the anomalies that snapshot isolation allows.")
   private Isolation expected = Isolation.SERIALIZABLE;
 
-  @Option(names = "--seed", paramLabel = "N", description = "Of the random choices.")
-  private long seed = 1;
-
-  @Option(
-      names = "--java-options",
-      split = " ",
-      paramLabel = "TEXT",
-      defaultValue = "-Xmx400m",
-      description = "For the nodes.")
-  private List<String> javaOptions;
-
-  @Option(
-      names = "--out",
-      paramLabel = "DIR",
-      description = "Receives the histories, and the data and logs of the nodes.")
-  private Path out = Path.of("target", "histories");
+  HistoriesCommand() {
+    super("histories");
+    javaOptions = List.of("-Xmx400m");
+  }
 
   @Override
   public Integer call() throws IOException {
-    checkArguments();
+    require(
+        rounds >= 0 && transactions > 0 && holdSeconds > 0 && clients > 0 && pace > 0,
+        "--rounds must be at least 0, and the other numbers at least 1.");
     if (isCluster && source.jar != null && Sandbox.canEnter()) {
-      return ClusterFaultsCommand.runInSandbox(spec);
+      return runInSandbox();
     }
     boolean isValid = true;
     for (Path file : source.files == null ? record() : source.files) {
@@ -156,26 +133,6 @@ final class HistoriesCommand implements Callable<Integer> {
     }
     System.out.println(isValid ? "PASS" : "FAIL");
     return isValid ? 0 : 1;
-  }
-
-  private void checkArguments() {
-    if (rounds < 0 || transactions < 1 || holdSeconds < 1 || clients < 1 || pace < 1) {
-      throw refuse("--rounds must be at least 0, and the other numbers at least 1.");
-    }
-    if (source.jar != null && !Files.isRegularFile(source.jar)) {
-      throw refuse("There is no jar " + source.jar + ".");
-    }
-    if (source.urls == null) {
-      return;
-    }
-    if (!source.urls.stream().allMatch(url -> url.toString().matches("https?://.+"))) {
-      throw refuse("--url must begin with http:// or https://.");
-    }
-    try {
-      HistoryRun.requireAccess(new FaultTarget.Running(source.urls), token());
-    } catch (IllegalArgumentException e) {
-      throw refuse(e.getMessage());
-    }
   }
 
   private Verdict verdictOf(Path file) {
@@ -188,45 +145,47 @@ final class HistoriesCommand implements Callable<Integer> {
     }
   }
 
-  private CommandLine.ParameterException refuse(String why) {
-    return new CommandLine.ParameterException(spec.commandLine(), why);
-  }
-
-  private String token() {
-    return source.urls == null ? "" : System.getenv().getOrDefault("VARVE_TOKEN", "");
-  }
-
   private List<Path> record() throws IOException {
-    try (FaultTarget target = target()) {
-      List<String> possible = HistoryRun.faults(target);
-      if (faults != null && !possible.containsAll(faults)) {
-        throw refuse("The faults of this target are " + possible + ".");
+    var plan =
+        new HistoryRun.Plan(
+            workloads.stream().distinct().toList(),
+            transactions,
+            clients,
+            pace,
+            isolation.name(),
+            seed);
+    if (source.urls != null) {
+      require(faults == null || faults.isEmpty(), "A running service gets no --faults.");
+      try (HistoryRun run = new HistoryRun(plan, runningNodes(), null, out)) {
+        return run.record(rounds);
       }
-      HistoryRun.Plan plan =
-          new HistoryRun.Plan(
-              workloads.stream().distinct().toList(),
-              faults == null ? possible : faults,
-              rounds,
-              transactions,
-              Duration.ofSeconds(holdSeconds),
-              clients,
-              pace,
-              isolation.name(),
-              token(),
-              seed);
-      return HistoryRun.record(plan, target, out, System.out::println);
+    }
+    List<Fault> chosen = choose(faults, HistoryRun.faults(isCluster));
+    ClusterSetup setup = ClusterSetup.varve(java("-jar", existing(source.jar)), isCluster ? 3 : 1);
+    try (Cluster cluster = new Cluster(beginRun(), setup, chosen);
+        HistoryRun run = new HistoryRun(plan, cluster.apis(), null, out)) {
+      cluster.start();
+      return chosen.isEmpty()
+          ? run.record(rounds)
+          : run.record(
+              cluster, chosen, rounds, Duration.ofSeconds(holdSeconds), FaultCommand::print);
     }
   }
 
-  private FaultTarget target() throws IOException {
-    if (source.urls != null) {
-      return new FaultTarget.Running(source.urls);
+  /** Returns the nodes of {@code --url}, if the token may read from the first node. */
+  private List<Api> runningNodes() {
+    require(
+        source.urls.stream().allMatch(url -> url.toString().matches("https?://.+")),
+        "--url must begin with http:// or https://.");
+    HttpClient http = Api.newClient(null);
+    String token = System.getenv().getOrDefault("VARVE_TOKEN", "");
+    List<Api> nodes = source.urls.stream().map(url -> new Api(http, url, token)).toList();
+    try {
+      nodes.getFirst().withTimeout(Duration.ofMinutes(1)).get("/v1/kv/histories/none");
+    } catch (Api.Failure e) {
+      throw refuse(
+          "The service at " + source.urls.getFirst() + " cannot be used: " + e.getMessage());
     }
-    List<String> server = ClusterFaultsCommand.server(source.jar, javaOptions);
-    Path nodes = Files.createTempDirectory(Files.createDirectories(out), "nodes-");
-    FaultTarget target =
-        isCluster ? FaultTarget.cluster(nodes, server) : FaultTarget.single(nodes, server);
-    ClusterFaultsCommand.killNodesOnExit();
-    return target;
+    return nodes;
   }
 }

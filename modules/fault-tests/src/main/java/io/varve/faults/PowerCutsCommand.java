@@ -9,32 +9,23 @@ import io.varve.faults.powercut.PowerCutReport;
 import io.varve.faults.powercut.PowerCutRun;
 import io.varve.testing.OverrideClassPath;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** Cuts the power of a server or a cluster, and checks what survives. */
 @CommandLine.Command(
     name = "power-cuts",
-    sortOptions = false,
-    showDefaultValues = true,
-    mixinStandardHelpOptions = true,
     description = {
       "Cuts the power of a server on a real file system, starts it again, and checks that it has"
           + " what it promised. See modules/fault-tests/README.md.",
       "",
       "Needs root on Linux, and runs in namespaces of its own. The disks exist only in memory."
     },
-    exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {"0:PASS: nothing promised was lost", "1:FAIL", "2:wrong arguments"})
-final class PowerCutsCommand implements Callable<Integer> {
-  @CommandLine.Spec private CommandSpec spec;
+final class PowerCutsCommand extends FaultCommand {
 
   @Option(
       names = "--jar",
@@ -67,39 +58,24 @@ final class PowerCutsCommand implements Callable<Integer> {
       description = "A defect with which the run must fail: ${COMPLETION-CANDIDATES}.")
   private Control control;
 
-  @Option(names = "--seed", paramLabel = "N", description = "Of the random choices.")
-  private long seed = 1;
-
-  @Option(
-      names = "--java-options",
-      split = " ",
-      paramLabel = "TEXT",
-      defaultValue = "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1",
-      description = "For the nodes.")
-  private List<String> javaOptions;
-
-  @Option(
-      names = "--out",
-      paramLabel = "DIR",
-      description = "Receives a new directory with the report and the logs of the nodes.")
-  private Path out = Path.of("target", "power-cuts");
+  PowerCutsCommand() {
+    super("power-cuts");
+  }
 
   @Override
   public Integer call() throws IOException {
     PowerCutPlan plan = plan();
     if (!Sandbox.isInside()) {
       require(Sandbox.canEnter(), "Power cuts need root on Linux.");
-      return ClusterFaultsCommand.runInSandbox(spec);
+      return runInSandbox();
     }
-    Path directory = Files.createTempDirectory(Files.createDirectories(out), "run-");
-    ClusterFaultsCommand.print("The report and the logs of the nodes go to " + directory + ".");
-    PowerCutReport report = PowerCutRun.run(plan, directory, ClusterFaultsCommand::print);
+    PowerCutReport report = PowerCutRun.run(plan, beginRun(), FaultCommand::print);
     System.out.print("\n" + report.toText());
     return report.isPass() ? 0 : 1;
   }
 
   private PowerCutPlan plan() throws IOException {
-    require(Files.isRegularFile(jar), "There is no file " + jar + ".");
+
     require(nodes == 1 || nodes == 3, "--nodes must be 1 or 3.");
     require(cuts > 0 && minutes > 0, "--cuts and --minutes must be at least 1.");
     require(
@@ -113,17 +89,10 @@ final class PowerCutsCommand implements Callable<Integer> {
    * Returns the command that starts the service with the class that applies the plan's overrides.
    */
   private List<String> server() throws IOException {
-    List<String> options = new ArrayList<>(javaOptions);
-    options.add("-Dloader.path=" + OverrideClassPath.createIn(out.resolve("overrides")));
-    List<String> server = new ArrayList<>(ClusterFaultsCommand.server(jar, options));
-    server.set(server.indexOf("-jar"), "-cp");
-    server.add("org.springframework.boot.loader.launch.PropertiesLauncher");
-    return server;
-  }
-
-  private void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new CommandLine.ParameterException(spec.commandLine(), otherwise);
-    }
+    return java(
+        "-Dloader.path=" + OverrideClassPath.createIn(out.resolve("overrides")),
+        "-cp",
+        existing(jar),
+        "org.springframework.boot.loader.launch.PropertiesLauncher");
   }
 }

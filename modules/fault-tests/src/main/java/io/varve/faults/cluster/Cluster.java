@@ -5,6 +5,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,96 +20,91 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes of a cluster. In a {@link Sandbox} each node is a host of a {@link Network}, and may
- * have a {@link Disk}; elsewhere they share the loopback interface.
+ * The server processes of a run. In a {@link Sandbox} with faults, each node is a host of a {@link
+ * Network}, and may have a {@link Disk}. Otherwise the nodes share the loopback interface.
  */
-final class Cluster implements AutoCloseable {
-  private static final int HTTP_PORT = 8080;
-  private static final int PEER_PORT = 9600;
-  private static final int ETCD_PORT = 2379;
+public final class Cluster implements AutoCloseable {
+
   private static final int LOG_LINES = 8;
 
-  private final List<Node> nodes;
+  private final List<Node> nodes = new ArrayList<>();
   private final @Nullable Network network;
   private final Map<Node, Disk> disks = new HashMap<>();
-  private final Http http;
+  private final HttpClient http;
   private final Database database;
   private final ChannelCredentials grpcCredentials;
 
   /** A node that considers itself the leader of a term. */
   record Leader(Node node, long term) {}
 
-  /** Starts the nodes in a directory, with what these faults need, and does not wait for them. */
-  Cluster(Path directory, ClusterSetup setup, List<Fault> faults) throws IOException {
+  /** Prepares the nodes in a directory, with what these faults need, and does not start them. */
+  public Cluster(Path directory, ClusterSetup setup, List<Fault> faults) throws IOException {
     Path home = Files.createDirectories(directory).toAbsolutePath();
     List<String> ids = IntStream.rangeClosed(1, setup.size()).mapToObj(i -> "n" + i).toList();
-    network = Sandbox.isInside() ? new Network(ids) : null;
-    List<Integer> ports = new ArrayList<>(FreePorts.find(Sandbox.isInside() ? 0 : 3 * ids.size()));
-    nodes = createNodes(home, ids, setup.usesTls() ? "https://" : "http://", ports);
-    Map<Node, Integer> etcdPorts = new HashMap<>();
-    if (setup.usesEtcdApi()) {
-      nodes.forEach(
-          node -> etcdPorts.put(node, Sandbox.isInside() ? ETCD_PORT : ports.removeLast()));
-    }
+    network = Sandbox.isInside() && ids.size() > 1 && !faults.isEmpty() ? new Network(ids) : null;
     NodeKeyStore keyStore =
         setup.usesTls() ? NodeKeyStore.generate(home.resolve("nodes.p12"), ids) : null;
-    http = new Http(keyStore == null ? null : keyStore.clientContext());
+    http = Api.newClient(keyStore == null ? null : keyStore.clientContext());
     grpcCredentials =
         keyStore == null ? InsecureChannelCredentials.create() : keyStore.grpcCredentials();
-    database =
-        switch (setup.product()) {
-          case VARVE -> new VarveDatabase(setup.server(), nodes, http, keyStore, etcdPorts);
-          case ETCD -> new EtcdDatabase(setup.server(), nodes, http);
-        };
-    for (Node node : nodes) {
+    Map<Node, Integer> etcdPorts = new HashMap<>();
+    for (String id : ids) {
+      List<Integer> ports = FreePorts.find(3);
+      String host = network == null ? "127.0.0.1" : id;
+      URI uri = URI.create((keyStore == null ? "http://" : "https://") + host + ":" + ports.get(0));
+      Node node = new Node(id, new Api(http, uri, ""), ports.get(1), home.resolve(id));
+      nodes.add(node);
+      if (setup.usesEtcdApi()) {
+        etcdPorts.put(node, ports.get(2));
+      }
       if (faults.stream().anyMatch(Fault::needsDisk)) {
         disks.put(node, new Disk(node.volume()));
       }
-      start(node);
     }
+    database =
+        switch (setup.product()) {
+          case VARVE -> new VarveDatabase(setup.server(), nodes, keyStore, etcdPorts);
+          case ETCD -> new EtcdDatabase(setup.server(), nodes);
+        };
   }
 
-  private static List<Node> createNodes(
-      Path home, List<String> ids, String scheme, List<Integer> ports) {
-    List<Node> nodes = new ArrayList<>();
-    for (String id : ids) {
-      String authority =
-          Sandbox.isInside() ? id + ":" + HTTP_PORT : "127.0.0.1:" + ports.removeLast();
-      int peerPort = Sandbox.isInside() ? PEER_PORT : ports.removeLast();
-      nodes.add(new Node(id, URI.create(scheme + authority), peerPort, home.resolve(id)));
+  /** Starts the nodes that have no process, and returns them without waiting. */
+  public List<Node> launch() throws IOException {
+    List<Node> ended = nodes.stream().filter(node -> !node.isAlive()).toList();
+    for (Node node : ended) {
+      List<String> command = new ArrayList<>(database.command(node));
+      if (network != null) {
+        command.addAll(0, Network.launcher(node.id()));
+      }
+      node.start(command);
     }
-    return List.copyOf(nodes);
+    return ended;
   }
 
-  private void start(Node node) throws IOException {
-    List<String> command = new ArrayList<>(database.command(node));
-    if (network != null) {
-      command.addAll(0, Network.launcher(node.id()));
-    }
-    node.start(command);
+  /** Starts the nodes that have no process, and waits until all nodes serve. */
+  public void start() throws IOException {
+    var _ = launch();
+    awaitWhole();
   }
 
   /** Starts the nodes that have ended, and returns how long it took until all of them listened. */
   Duration restartEnded() throws IOException {
     long beganNanos = System.nanoTime();
-    List<Node> ended = nodes.stream().filter(node -> !node.isAlive()).toList();
-    for (Node node : ended) {
-      start(node);
-    }
+    List<Node> ended = launch();
     ended.forEach(Node::awaitListening);
     return ended.isEmpty() ? Duration.ZERO : Waits.since(beganNanos);
   }
 
-  List<Node> nodes() {
-    return nodes;
+  public List<Node> nodes() {
+    return List.copyOf(nodes);
+  }
+
+  public List<Api> apis() {
+    return nodes.stream().map(Node::api).toList();
   }
 
   List<Node> allBut(Node node) {
     return nodes.stream().filter(other -> !other.equals(node)).toList();
-  }
-
-  Http http() {
-    return http;
   }
 
   ChannelCredentials grpcCredentials() {
@@ -137,13 +133,11 @@ final class Cluster implements AutoCloseable {
   }
 
   Leader awaitLeader() {
-    List<Leader> found = new ArrayList<>();
-    Waits.await("a leader", () -> leaderAmong(nodes).map(found::add).isPresent());
-    return found.getFirst();
+    return Waits.awaitResult("a leader", () -> leaderAmong(nodes));
   }
 
   /** Returns whether every node is ready, and serves a write and a read. */
-  boolean isWhole() {
+  private boolean isWhole() {
     return nodes.stream().allMatch(database::isReady)
         && nodes.stream()
             .allMatch(
@@ -183,7 +177,7 @@ final class Cluster implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    http.close();
+    http.shutdownNow();
     for (Disk disk : disks.values()) {
       disk.repair(); // a process that waits for a frozen disk cannot be killed
     }

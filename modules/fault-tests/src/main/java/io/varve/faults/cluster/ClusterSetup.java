@@ -20,8 +20,8 @@ public record ClusterSetup(
     ETCD
   }
 
-  /** Returns three nodes of Varve without TLS. */
-  public static ClusterSetup threeNodes(List<String> server) {
-    return new ClusterSetup(Product.VARVE, server, 3, false, false);
+  /** Returns nodes of Varve without TLS. A single node is a standalone server. */
+  public static ClusterSetup varve(List<String> server, int size) {
+    return new ClusterSetup(Product.VARVE, server, size, false, false);
   }
 }

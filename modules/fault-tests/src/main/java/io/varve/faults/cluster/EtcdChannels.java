@@ -27,7 +27,7 @@ final class EtcdChannels implements AutoCloseable {
 
   /** Replaces a failed channel, which would back off and remember the old address of a node. */
   synchronized Channel to(Node node) {
-    var address = new InetSocketAddress(node.uri("/").getHost(), database.etcdPort(node));
+    var address = new InetSocketAddress(node.host(), database.etcdPort(node));
     Connection known = connections.get(node);
     if (known != null) {
       if (known.address.equals(address)

@@ -20,13 +20,12 @@ final class EtcdDatabase implements Database {
 
   private final List<String> server;
   private final List<Node> nodes;
-  private final Http http;
+
   private final Set<Node> replaced = ConcurrentHashMap.newKeySet();
 
-  EtcdDatabase(List<String> server, List<Node> nodes, Http http) {
+  EtcdDatabase(List<String> server, List<Node> nodes) {
     this.server = server;
     this.nodes = nodes;
-    this.http = http;
   }
 
   private static String base64(String text) {
@@ -46,7 +45,7 @@ final class EtcdDatabase implements Database {
     command.add("--name=" + node.id());
     command.add("--data-dir=" + node.dataDirectory());
     command.add("--listen-client-urls=" + listen + node.httpPort());
-    command.add("--advertise-client-urls=http://" + node.uri("/").getAuthority());
+    command.add("--advertise-client-urls=http://" + node.api().node().getAuthority());
     command.add("--listen-peer-urls=" + listen + node.peerPort());
     command.add("--initial-advertise-peer-urls=" + peerUrl(node));
     command.add("--initial-cluster=" + members);
@@ -61,7 +60,7 @@ final class EtcdDatabase implements Database {
 
   @Override
   public Optional<JsonNode> status(Node node) {
-    return http.post(node, "/v3/maintenance/status", "{}", STATUS_TIMEOUT).map(Http::parse);
+    return node.api(STATUS_TIMEOUT).tryPost("/v3/maintenance/status", "{}");
   }
 
   @Override
@@ -74,17 +73,17 @@ final class EtcdDatabase implements Database {
 
   @Override
   public boolean isReady(Node node) {
-    return http.get(node, "/health", STATUS_TIMEOUT).isPresent();
+    return node.api(STATUS_TIMEOUT).tryGet("/health").isPresent();
   }
 
   @Override
   public boolean write(Node node, Duration timeout) {
-    return http.post(node, "/v3/kv/put", WRITE, timeout).isPresent();
+    return node.api(timeout).tryPost("/v3/kv/put", WRITE).isPresent();
   }
 
   @Override
   public boolean read(Node node, Duration timeout) {
-    return http.post(node, "/v3/kv/range", "{" + KEY + "}", timeout).isPresent();
+    return node.api(timeout).tryPost("/v3/kv/range", "{" + KEY + "}").isPresent();
   }
 
   @Override
@@ -92,13 +91,13 @@ final class EtcdDatabase implements Database {
     String path = "/v3/maintenance/transfer-leadership";
     var _ =
         memberId(successor, leader)
-            .flatMap(id -> http.post(leader, path, "{\"targetID\":" + id + "}", STATUS_TIMEOUT));
+            .flatMap(id -> leader.api(STATUS_TIMEOUT).tryPost(path, "{\"targetID\":" + id + "}"));
   }
 
   /** Returns the id of a node in the list of members that another node has. */
   private Optional<JsonNode> memberId(Node node, Node asked) {
-    return http.post(asked, "/v3/cluster/member/list", "{}", STATUS_TIMEOUT).stream()
-        .flatMap(list -> Http.parse(list).path("members").valueStream())
+    return asked.api(STATUS_TIMEOUT).tryPost("/v3/cluster/member/list", "{}").stream()
+        .flatMap(list -> list.path("members").valueStream())
         .filter(member -> member.requiredAt("/peerURLs/0").asString().equals(peerUrl(node)))
         .map(member -> member.required("ID"))
         .findFirst();
@@ -119,7 +118,7 @@ final class EtcdDatabase implements Database {
   }
 
   private boolean changeMembers(Node asked, String change, String json) {
-    return http.post(asked, "/v3/cluster/member/" + change, json, ADMIN_TIMEOUT).isPresent();
+    return asked.api(ADMIN_TIMEOUT).tryPost("/v3/cluster/member/" + change, json).isPresent();
   }
 
   @Override

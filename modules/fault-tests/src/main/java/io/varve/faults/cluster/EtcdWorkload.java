@@ -27,21 +27,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
  * Clients that call, watch and hold leases at every node through etcd's gRPC API. They record an
- * {@link EtcdHistory}, which {@link #finish} checks. Thread-safe.
+ * {@link EtcdHistory}, which {@link #checkData} checks. Thread-safe.
  */
-final class EtcdWorkload implements Workload {
+public final class EtcdWorkload extends Workload {
   private static final String ALL = "faults/";
   private static final String REGISTERS = ALL + "registers/";
   private static final String LEASED = ALL + "leased/";
@@ -68,26 +64,21 @@ final class EtcdWorkload implements Workload {
   private final EtcdCalls calls = new EtcdCalls();
   private final EtcdHistory history = new EtcdHistory();
   private final List<EtcdWatcher> watchers = new ArrayList<>();
-  private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
+
   private final ExecutorService watching = Executors.newVirtualThreadPerTaskExecutor();
-  private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
+
   private final AtomicLong acknowledged = new AtomicLong();
   private final AtomicLong unknown = new AtomicLong();
   private final AtomicLong reads = new AtomicLong();
   private final AtomicLong leases = new AtomicLong();
   private final AtomicLong keepAlives = new AtomicLong();
 
-  /** Clients share it for each call that may write; a quiet phase holds it alone. */
-  private final ReadWriteLock writing = new ReentrantReadWriteLock();
-
-  private volatile boolean isOver;
-
   private interface Step {
     void run() throws InterruptedException, StatusException;
   }
 
   /** Starts the clients, whose callers together take at most {@code pace} steps per second. */
-  EtcdWorkload(Cluster cluster, int pace, SplittableRandom random) {
+  public EtcdWorkload(Cluster cluster, int pace, SplittableRandom random) {
     nodes = cluster.nodes();
     channels = new EtcdChannels(cluster.database(), cluster.grpcCredentials());
     meanPause = Duration.ofSeconds((long) CALLERS_PER_NODE * nodes.size()).dividedBy(pace);
@@ -108,19 +99,13 @@ final class EtcdWorkload implements Workload {
   }
 
   private void start(SplittableRandom random, Step step) {
-    clients.execute(
-        () -> {
-          while (!isOver) {
-            attempt(step);
-            Waits.sleep(Duration.ofNanos(random.nextLong(2 * meanPause.toNanos() + 1)));
-          }
-        });
+    repeat(() -> attempt(step), meanPause, random);
   }
 
   private void watch(String prefix, long after, SplittableRandom random) {
     String name = "watch " + watchers.size() + " of " + prefix;
     var watch = new EtcdHistory.Watch(name, prefix, new ArrayList<>());
-    var watcher = new EtcdWatcher(watch, after, random, wrong::add);
+    var watcher = new EtcdWatcher(watch, after, random, this::wrong);
     history.add(watch);
     watchers.add(watcher);
     watching.execute(
@@ -147,7 +132,7 @@ final class EtcdWorkload implements Workload {
 
   private void checkError(Exception error) {
     if (!EXPECTED.contains(Status.fromThrowable(error).getCode())) {
-      wrong.add("A valid call got " + error);
+      wrong("A valid call got " + error);
     }
   }
 
@@ -190,12 +175,7 @@ final class EtcdWorkload implements Workload {
   }
 
   private void callUnlessQuiet(Node node, TxnRequest.Builder request) {
-    writing.readLock().lock();
-    try {
-      var _ = call(node, request, TIMEOUT);
-    } finally {
-      writing.readLock().unlock();
-    }
+    var _ = unlessQuiet(() -> call(node, request, TIMEOUT));
   }
 
   /** Sends a call once, and records it; returns nothing after an error. */
@@ -219,12 +199,12 @@ final class EtcdWorkload implements Workload {
   /** Takes a lease with two keys, renews it at any nodes for a while, and lets it expire. */
   private void holdLease(Node node, SplittableRandom random)
       throws InterruptedException, StatusException {
-    LeaseGrantResponse lease = grant(node, random.nextInt(2, 8));
+    LeaseGrantResponse lease = unlessQuiet(() -> grant(node, random.nextInt(2, 8)));
     String prefix = LEASED + lease.getID();
     callUnlessQuiet(
         node,
         txn(calls.put(prefix + "/a", lease.getID()), calls.put(prefix + "/b", lease.getID())));
-    for (int left = random.nextInt(MOST_KEEP_ALIVES); left > 0 && !isOver; left--) {
+    for (int left = random.nextInt(MOST_KEEP_ALIVES); left > 0 && !isOver(); left--) {
       Thread.sleep(Duration.ofSeconds(lease.getTTL()).dividedBy(3));
       try {
         if (!keepAlive(anyNode(random), lease.getID())) {
@@ -237,18 +217,13 @@ final class EtcdWorkload implements Workload {
   }
 
   private LeaseGrantResponse grant(Node node, int ttlSeconds) {
-    writing.readLock().lock();
-    try {
-      var stub = LeaseGrpc.newBlockingStub(channels.to(node)).withDeadlineAfter(TIMEOUT);
-      long sentNanos = System.nanoTime();
-      var lease = stub.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build());
-      history.add(
-          new EtcdHistory.Renewal(lease.getID(), sentNanos, Duration.ofSeconds(lease.getTTL())));
-      leases.incrementAndGet();
-      return lease;
-    } finally {
-      writing.readLock().unlock();
-    }
+    var stub = LeaseGrpc.newBlockingStub(channels.to(node)).withDeadlineAfter(TIMEOUT);
+    long sentNanos = System.nanoTime();
+    var lease = stub.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build());
+    history.add(
+        new EtcdHistory.Renewal(lease.getID(), sentNanos, Duration.ofSeconds(lease.getTTL())));
+    leases.incrementAndGet();
+    return lease;
   }
 
   /** Renews a lease, and returns whether it may still exist. */
@@ -274,35 +249,24 @@ final class EtcdWorkload implements Workload {
   }
 
   private RangeResponse awaitList(Node node, String prefix) {
-    List<TxnResponse> found = new ArrayList<>();
-    Waits.await(
-        "a range from node " + node.id(),
-        () -> call(node, txn(list(prefix)), TIMEOUT).map(found::add).isPresent());
-    return found.getFirst().getResponses(0).getResponseRange();
+    return Waits.awaitResult(
+            "a range from node " + node.id(), () -> call(node, txn(list(prefix)), TIMEOUT))
+        .getResponses(0)
+        .getResponseRange();
   }
 
   @Override
-  public void suspendWrites() {
-    writing.writeLock().lock();
-  }
-
-  @Override
-  public void resumeWrites() {
-    writing.writeLock().unlock();
-  }
-
-  @Override
-  public boolean writeAt(Node node) {
+  protected boolean writeAt(Node node) {
     return call(node, txn(calls.put(REGISTERS + 0, 0)), AvailabilityProbes.TIMEOUT).isPresent();
   }
 
   @Override
-  public void readAt(Node node) {
+  protected void readAt(Node node) {
     var _ = call(node, txn(list(ALL)), AvailabilityProbes.TIMEOUT);
   }
 
   @Override
-  public FaultReport.Load load() {
+  protected FaultReport.Load conclude() {
     close();
     String details =
         String.format(
@@ -315,19 +279,10 @@ final class EtcdWorkload implements Workload {
   }
 
   @Override
-  public List<String> takeWrong() {
-    List<String> taken = List.copyOf(wrong);
-    taken.forEach(_ -> wrong.remove());
-    return taken;
-  }
-
-  @Override
-  public void finish() {
-    isOver = true;
-    clients.close();
+  protected void checkData() {
     Duration limit = AvailabilityProbes.TIMEOUT;
     if (!Waits.holdsWithin(limit, () -> awaitList(nodes.getFirst(), LEASED).getCount() == 0)) {
-      wrong.add("The keys of abandoned leases still exist after " + limit.toSeconds() + " s.");
+      wrong("The keys of abandoned leases still exist after " + limit.toSeconds() + " s.");
     }
     long last =
         nodes.stream()
@@ -336,16 +291,15 @@ final class EtcdWorkload implements Workload {
             .orElseThrow();
     if (!Waits.holdsWithin(limit, () -> watchers.stream().allMatch(w -> w.position() >= last))) {
       List<Long> positions = watchers.stream().map(EtcdWatcher::position).toList();
-      wrong.add("Not all watches reach revision " + last + ": " + positions + ".");
+      wrong("Not all watches reach revision " + last + ": " + positions + ".");
     }
     close();
-    wrong.addAll(history.check());
+    history.check().forEach(this::wrong);
   }
 
   @Override
   public void close() {
-    isOver = true;
-    clients.close();
+    stopClients();
     watching.shutdownNow();
     watching.close();
     channels.close();

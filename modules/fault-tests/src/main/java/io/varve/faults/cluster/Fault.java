@@ -1,8 +1,8 @@
 package io.varve.faults.cluster;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /**
  * A fault of a cluster. {@link Nemesis} injects it; {@code modules/fault-tests/README.md} describes
@@ -41,12 +41,21 @@ public enum Fault {
   STALL_FOLLOWER_DISK(Layer.DISK, Victim.FOLLOWER, Serving.OTHERS),
   FREEZE_LEADER_DISK(Layer.DISK, Victim.LEADER, Serving.OTHERS),
   SLOW_LEADER_DISK(Layer.DISK, Victim.LEADER, Serving.NONE),
-  FILL_LEADER_DISK(Layer.DISK, Victim.LEADER, Serving.OTHERS);
+  FILL_LEADER_DISK(Layer.DISK, Victim.LEADER, Serving.OTHERS),
+  KILL(Layer.STANDALONE, Victim.LEADER, Serving.NONE),
+  PAUSE(Layer.STANDALONE, Victim.LEADER, Serving.NONE),
+  FLUSH(Layer.STORE, Victim.LEADER, Serving.ALL),
+  PRUNE(Layer.STORE, Victim.LEADER, Serving.ALL),
+  RESTORE(Layer.STORE, Victim.LEADER, Serving.ALL);
 
   private enum Layer {
     PROCESS,
     NETWORK,
-    DISK
+    DISK,
+    /** The process of a standalone server. */
+    STANDALONE,
+    /** An operation of an administrator, which the recorder of histories performs and notes. */
+    STORE
   }
 
   private enum Victim {
@@ -72,20 +81,21 @@ public enum Fault {
     this.serving = serving;
   }
 
-  /** Returns the faults that this process can inject: outside a sandbox, those of processes. */
+  /** Returns the faults of a cluster's processes, network and disks. */
+  public static List<Fault> ofCluster() {
+    return List.copyOf(EnumSet.range(NONE, FILL_LEADER_DISK));
+  }
+
+  /** Returns the faults of a cluster that this process can inject. Most need a sandbox. */
   public static List<Fault> available() {
-    return Stream.of(values())
+    return ofCluster().stream()
         .filter(fault -> fault.layer == Layer.PROCESS || Sandbox.isInside())
         .toList();
   }
 
-  /** Returns the fault with this label; throws {@link IllegalArgumentException} if none has it. */
-  public static Fault of(String label) {
-    return valueOf(label.toUpperCase(Locale.ROOT).replace('-', '_'));
-  }
-
   /** Returns the name on the command line and in reports. */
-  public String label() {
+  @Override
+  public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 

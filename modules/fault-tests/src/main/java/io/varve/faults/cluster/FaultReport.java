@@ -110,7 +110,7 @@ public record FaultReport(
     List<Duration> allServe = sorted(rounds, Round::allServe);
     return "| `%s` | %s | %s | %s | %s | %s | %s | %s | %s |\n"
         .formatted(
-            fault.label(),
+            fault,
             rounds.size(),
             median(writesBack),
             max(writesBack),

@@ -3,7 +3,6 @@ package io.varve.faults.cluster;
 import io.varve.faults.cluster.Cluster.Leader;
 import io.varve.faults.cluster.FaultReport.Round;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Injects one fault after the other into a cluster under load. */
@@ -18,14 +18,31 @@ public final class FaultRun {
   /**
    * What a run does.
    *
-   * @param faults each happens once, in random order, before any happens again
-   * @param rounds the number of faults
-   * @param hold how long a fault lasts, unless the sound nodes accept no writes by then
-   * @param giveUp how much longer it then lasts before it counts as an outage
-   * @param pace the most steps per second of all checking clients together
+   * @param faults one for each round
+   * @param hold gives the time for which the next fault lasts
+   * @param giveUp how much longer a fault lasts while the sound nodes accept no writes, before it
+   *     counts as an outage; null if the run does not measure availability
    */
   public record Plan(
-      List<Fault> faults, int rounds, Duration hold, Duration giveUp, int pace, long seed) {}
+      List<Fault> faults, Supplier<Duration> hold, @Nullable Duration giveUp, long seed) {
+
+    /** Returns a plan in which each fault happens once, in random order, before any repeats. */
+    public static Plan shuffled(
+        List<Fault> faults, int rounds, Duration hold, Duration giveUp, long seed) {
+      SplittableRandom random = new SplittableRandom(seed);
+      List<Fault> all = new ArrayList<>();
+      while (all.size() < rounds) {
+        all.addAll(faults);
+        Collections.shuffle(all.subList(all.size() - faults.size(), all.size()), random);
+      }
+      return new Plan(all.subList(0, rounds), () -> hold, giveUp, seed);
+    }
+  }
+
+  /** Surrounds each round, so that a recorder can note the fault or perform the fault itself. */
+  public interface Wrapper {
+    void run(Fault fault, Nemesis.Action round) throws IOException;
+  }
 
   private final Plan plan;
   private final Cluster cluster;
@@ -36,7 +53,15 @@ public final class FaultRun {
   private final List<String> wrong = new ArrayList<>();
   private final List<String> outages = new ArrayList<>();
 
-  private FaultRun(Plan plan, Cluster cluster, @Nullable Workload work, Consumer<String> progress) {
+  private String stage = "Start";
+
+  /**
+   * Prepares a run on a cluster that serves.
+   *
+   * @param work the checking clients, or null
+   * @param progress receives a line for each injection, repair and failure
+   */
+  public FaultRun(Plan plan, Cluster cluster, @Nullable Workload work, Consumer<String> progress) {
     this.plan = plan;
     this.cluster = cluster;
     this.work = work;
@@ -44,102 +69,75 @@ public final class FaultRun {
     random = new SplittableRandom(plan.seed);
   }
 
-  /**
-   * Starts a cluster, and runs until the last round or until the cluster does not recover.
-   *
-   * @param directory receives the data and the logs of the nodes
-   * @param progress receives a line for each injection, repair and failure
-   * @throws IllegalStateException if the cluster does not form
-   */
-  public static FaultReport run(
-      Plan plan, ClusterSetup setup, Path directory, Consumer<String> progress) throws IOException {
-    try (Cluster cluster = new Cluster(directory, setup, plan.faults)) {
-      cluster.awaitWhole();
-      try (Workload work = startClients(plan, setup, cluster)) {
-        return new FaultRun(plan, cluster, work, progress).runRounds();
-      }
-    }
-  }
-
-  private static @Nullable Workload startClients(Plan plan, ClusterSetup setup, Cluster cluster) {
-    SplittableRandom random = new SplittableRandom(plan.seed);
-    if (setup.usesEtcdApi()) {
-      return new EtcdWorkload(cluster, plan.pace, random);
-    }
-    return setup.product() == ClusterSetup.Product.VARVE
-        ? new ClusterWorkload(cluster, plan.pace, random)
-        : null;
-  }
-
-  private FaultReport runRounds() {
+  /** Runs until the last round, or until the cluster does not recover. */
+  public FaultReport run(Wrapper wrapper) throws IOException {
     long beganNanos = System.nanoTime();
-    List<Fault> remaining = new ArrayList<>();
-    String stage = "Start";
     try {
-      while (rounds.size() < plan.rounds) {
-        if (remaining.isEmpty()) {
-          remaining.addAll(plan.faults);
-          Collections.shuffle(remaining, random);
-        }
-        Fault fault = remaining.removeLast();
-        stage = "Round " + (rounds.size() + 1) + ", " + fault.label();
-        rounds.add(fault.isQuiet() ? runQuietRound(fault, stage) : runRound(fault, stage));
-        progress.accept(stage + ": " + rounds.getLast().summary());
-        collectWrong(stage);
+      for (int i = 0; i < plan.faults.size(); i++) {
+        Fault fault = plan.faults.get(i);
+        stage = "Round " + (i + 1) + ", " + fault;
+        progress.accept(stage);
+        wrapper.run(
+            fault,
+            () -> {
+              rounds.add(fault.isQuiet() ? runQuietRound(fault) : runRound(fault));
+              progress.accept(stage + ": " + rounds.getLast().summary());
+            });
+        collectWrong();
       }
       stage = "Final check";
       if (work != null) {
-        work.finish();
+        work.stopClients();
+        work.checkData();
       }
     } catch (IOException | IllegalStateException e) {
-      failWithOutage(stage + ": " + Objects.requireNonNullElse(e.getMessage(), e.toString()));
+      failWithOutage(Objects.requireNonNullElse(e.getMessage(), e.toString()));
     }
-    collectWrong(stage);
-    return new FaultReport(
-        rounds, Waits.since(beganNanos), work == null ? null : work.load(), wrong, outages);
+    FaultReport.Load load = work == null ? null : work.conclude();
+    collectWrong();
+    return new FaultReport(rounds, Waits.since(beganNanos), load, wrong, outages);
   }
 
-  private Round runRound(Fault fault, String stage) throws IOException {
+  private Round runRound(Fault fault) throws IOException {
     Leader before = cluster.awaitLeader();
-    Nemesis nemesis = inject(fault, before.node(), stage);
+    Nemesis nemesis = inject(fault, before.node());
+    if (plan.giveUp == null) {
+      Waits.sleep(plan.hold.get());
+      return repair(fault, nemesis, before, null, null);
+    }
     try (AvailabilityProbes probes = new AvailabilityProbes(cluster)) {
-      Waits.sleep(plan.hold);
-      Duration writesBack = awaitWrites(probes, nemesis.soundNodes(), stage);
-      Recovery recovery = repair(nemesis);
-      long terms = cluster.awaitLeader().term() - before.term();
-      return new Round(
-          fault, writesBack, recovery.allServe, recovery.start, probes.finish(), terms);
+      Waits.sleep(plan.hold.get());
+      return repair(fault, nemesis, before, awaitWrites(probes, nemesis.soundNodes()), probes);
     }
   }
 
-  private @Nullable Duration awaitWrites(
-      AvailabilityProbes probes, List<Node> sound, String stage) {
+  private @Nullable Duration awaitWrites(AvailabilityProbes probes, List<Node> sound) {
     List<Duration> back = new ArrayList<>();
     if (!sound.isEmpty()
         && !Waits.holdsWithin(
-            plan.giveUp, () -> probes.writesBack(sound).map(back::add).isPresent())) {
-      failWithoutWrites(sound, stage);
+            Objects.requireNonNull(plan.giveUp),
+            () -> probes.writesBack(sound).map(back::add).isPresent())) {
+      failWithoutWrites(sound);
     }
     return back.isEmpty() ? null : back.getFirst();
   }
 
-  private Round runQuietRound(Fault fault, String stage) throws IOException {
+  private Round runQuietRound(Fault fault) throws IOException {
     try (QuietPhase quiet = new QuietPhase(cluster, Objects.requireNonNull(work))) {
       quiet.hiccup(cluster.awaitLeader().node());
       Leader before = cluster.awaitLeader();
-      Nemesis nemesis = inject(fault, before.node(), stage);
-      Duration writesBack = quiet.writeOnce(nemesis.soundNodes(), plan.giveUp).orElse(null);
+      Nemesis nemesis = inject(fault, before.node());
+      Duration writesBack =
+          quiet.writeOnce(nemesis.soundNodes(), Objects.requireNonNull(plan.giveUp)).orElse(null);
       if (writesBack == null) {
-        failWithoutWrites(nemesis.soundNodes(), stage);
+        failWithoutWrites(nemesis.soundNodes());
       }
       quiet.readAt(before.node());
-      Recovery recovery = repair(nemesis);
-      long terms = cluster.awaitLeader().term() - before.term();
-      return new Round(fault, writesBack, recovery.allServe, recovery.start, null, terms);
+      return repair(fault, nemesis, before, writesBack, null);
     }
   }
 
-  private Nemesis inject(Fault fault, Node leader, String stage) throws IOException {
+  private Nemesis inject(Fault fault, Node leader) throws IOException {
     Nemesis nemesis = new Nemesis(cluster, fault, leader, random.split());
     nemesis.inject();
     progress.accept(
@@ -151,18 +149,25 @@ public final class FaultRun {
     return nodes.stream().map(Node::id).toList();
   }
 
-  private record Recovery(Duration allServe, Duration start) {}
-
-  private Recovery repair(Nemesis nemesis) throws IOException {
+  private Round repair(
+      Fault fault,
+      Nemesis nemesis,
+      Leader before,
+      @Nullable Duration writesBack,
+      @Nullable AvailabilityProbes probes)
+      throws IOException {
     nemesis.finish();
     long beganNanos = System.nanoTime();
     Duration start = nemesis.repair();
     cluster.awaitWhole();
-    return new Recovery(Waits.since(beganNanos), start);
+    Duration allServe = Waits.since(beganNanos);
+    long terms = cluster.awaitLeader().term() - before.term();
+    return new Round(
+        fault, writesBack, allServe, start, probes == null ? null : probes.finish(), terms);
   }
 
-  private void failWithoutWrites(List<Node> sound, String stage) {
-    failWithOutage(stage + ": writes did not come back on all of " + idsOf(sound) + ".");
+  private void failWithoutWrites(List<Node> sound) {
+    failWithOutage("writes did not come back on all of " + idsOf(sound) + ".");
   }
 
   /** The message may be all that is left of a run in CI, so it describes the nodes. */
@@ -170,14 +175,14 @@ public final class FaultRun {
     fail(outages, what + "\n" + cluster.describe());
   }
 
-  private void collectWrong(String stage) {
+  private void collectWrong() {
     if (work != null) {
-      work.takeWrong().stream().distinct().forEach(each -> fail(wrong, stage + ": " + each));
+      work.takeWrong().stream().distinct().forEach(each -> fail(wrong, each));
     }
   }
 
   private void fail(List<String> failures, String failure) {
-    failures.add(failure);
-    progress.accept("FAIL " + failure);
+    failures.add(stage + ": " + failure);
+    progress.accept("FAIL " + failures.getLast());
   }
 }

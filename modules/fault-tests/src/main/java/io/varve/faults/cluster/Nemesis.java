@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /** Injects one fault into a cluster, and repairs it. Not thread-safe. */
-final class Nemesis {
+public final class Nemesis {
   private static final String ALL_PACKETS = "";
   private static final String LARGE_PACKETS = "meta length > 1000";
   private static final String EVERY_FIFTH_PACKET = "numgen random mod 100 < 20";
@@ -26,7 +26,8 @@ final class Nemesis {
 
   private volatile boolean isOver;
 
-  private interface Action {
+  /** A step that changes the cluster. */
+  public interface Action {
     void run() throws IOException;
   }
 
@@ -49,14 +50,16 @@ final class Nemesis {
   void inject() throws IOException {
     switch (fault) {
       case NONE -> {}
-      case KILL_LEADER, KILL_FOLLOWER, MOVE_LEADER, MOVE_FOLLOWER -> victim.kill();
+      case FLUSH, PRUNE, RESTORE ->
+          throw new IllegalArgumentException("Only histories have the fault " + fault + ".");
+      case KILL, KILL_LEADER, KILL_FOLLOWER, MOVE_LEADER, MOVE_FOLLOWER -> victim.kill();
       case REPLACE_LEADER, REPLACE_FOLLOWER -> {
         victim.kill();
         victim.deleteData();
       }
       case KILL_ALL -> cluster.nodes().parallelStream().forEach(Node::kill);
       case STOP_LEADER -> victim.stop();
-      case PAUSE_LEADER, PAUSE_FOLLOWER -> victim.pause();
+      case PAUSE, PAUSE_LEADER, PAUSE_FOLLOWER -> victim.pause();
       case FAIL_LEADER_WRITES, FAIL_FOLLOWER_WRITES -> victim.limitFiles(FILE_LIMIT_BYTES);
       case TRANSFERS -> repeat(this::transfer);
       case CUT_LEADER, CUT_FOLLOWER, QUIET_CUT -> cut(victim, others, ALL_PACKETS);

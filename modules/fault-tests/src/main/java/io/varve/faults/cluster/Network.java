@@ -39,7 +39,7 @@ final class Network {
     this.hosts = List.copyOf(hosts);
     otherHosts = Files.readString(Path.of("/etc/hosts"));
     Subprocesses.run("mount", "--bind", Files.createFile(HOSTS), "/etc/hosts");
-    Subprocesses.run("ip", "link", "set", "lo", "up");
+
     // Without an address of its own, a bridge takes one from its ports, and changes it with them.
     Subprocesses.run("ip", "link", "add", "br0", "address", "02:00:00:00:00:01", "type", "bridge");
     Subprocesses.run("ip", "address", "add", "10.77.0.1/16", "dev", "br0");

@@ -1,13 +1,14 @@
 package io.varve.faults.cluster;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -21,7 +22,7 @@ public final class Node implements AutoCloseable {
   private static final int CONNECT_TIMEOUT_MS = 1000;
 
   private final String id;
-  private final URI uri;
+  private final Api api;
   private final int peerPort;
   private final Path directory;
   private volatile @Nullable Process process;
@@ -30,13 +31,12 @@ public final class Node implements AutoCloseable {
   /**
    * Creates a node that is not started yet.
    *
-   * @param uri of its HTTP API
    * @param peerPort where it listens for other nodes
    * @param directory receives its log, and its data unless that is on a {@link Disk}
    */
-  public Node(String id, URI uri, int peerPort, Path directory) {
+  Node(String id, Api api, int peerPort, Path directory) {
     this.id = id;
-    this.uri = uri;
+    this.api = api;
     this.peerPort = peerPort;
     this.directory = directory;
   }
@@ -45,12 +45,20 @@ public final class Node implements AutoCloseable {
     return id;
   }
 
-  URI uri(String path) {
-    return uri.resolve(path);
+  public Api api() {
+    return api;
+  }
+
+  public Api api(Duration timeout) {
+    return api.withTimeout(timeout);
+  }
+
+  String host() {
+    return api.node().getHost();
   }
 
   int httpPort() {
-    return uri.getPort();
+    return api.node().getPort();
   }
 
   int peerPort() {
@@ -59,7 +67,7 @@ public final class Node implements AutoCloseable {
 
   /** Returns {@code host:port} for connections from other nodes. */
   String peerAddress() {
-    return uri.getHost() + ":" + peerPort;
+    return host() + ":" + peerPort;
   }
 
   /** Returns the directory at which a {@link Disk} may be mounted. */
@@ -76,7 +84,7 @@ public final class Node implements AutoCloseable {
     return directory.resolve("tmp");
   }
 
-  public void start(List<String> command) throws IOException {
+  void start(List<String> command) throws IOException {
     deleteRecursively(temporaryDirectory());
     Files.createDirectories(temporaryDirectory());
     isPaused = false;
@@ -118,7 +126,7 @@ public final class Node implements AutoCloseable {
 
   public boolean isListening() {
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), CONNECT_TIMEOUT_MS);
+      socket.connect(new InetSocketAddress(host(), httpPort()), CONNECT_TIMEOUT_MS);
       return true;
     } catch (IOException _) {
       return false;
@@ -181,11 +189,7 @@ public final class Node implements AutoCloseable {
 
   private static void deleteRecursively(Path root) throws IOException {
     if (Files.exists(root)) {
-      try (Stream<Path> paths = Files.walk(root)) {
-        for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(path);
-        }
-      }
+      MoreFiles.deleteRecursively(root, RecursiveDeleteOption.ALLOW_INSECURE);
     }
   }
 

@@ -31,7 +31,7 @@ final class QuietPhase implements AutoCloseable {
   QuietPhase(Cluster cluster, Workload work) {
     this.cluster = cluster;
     this.work = work;
-    work.suspendWrites();
+    work.writing.writeLock().lock();
   }
 
   /** Pauses all followers for a moment, during which the leader gets a read. */
@@ -70,6 +70,6 @@ final class QuietPhase implements AutoCloseable {
   @Override
   public void close() {
     readers.shutdown();
-    work.resumeWrites();
+    work.writing.writeLock().unlock();
   }
 }

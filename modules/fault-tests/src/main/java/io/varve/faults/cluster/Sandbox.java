@@ -25,7 +25,7 @@ public final class Sandbox {
    */
   private static final String INIT =
       """
-      mount -t tmpfs tmpfs /run && : > MOUNT_POINTS || exit 1
+      ip link set lo up && mount -t tmpfs tmpfs /run && : > MOUNT_POINTS || exit 1
       exec 3<&0
       "$@" &
       run=$!

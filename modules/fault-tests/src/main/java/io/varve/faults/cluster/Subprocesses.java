@@ -13,7 +13,7 @@ public final class Subprocesses {
   private Subprocesses() {}
 
   /** Returns the path of a program of the JDK that runs this process. */
-  static String ofJdk(String name) {
+  public static String ofJdk(String name) {
     return Path.of(System.getProperty("java.home"), "bin", name).toString();
   }
 

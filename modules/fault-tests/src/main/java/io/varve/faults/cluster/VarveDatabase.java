@@ -13,36 +13,33 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Starts and calls the nodes of a Varve cluster.
+ * Starts and calls the nodes of a Varve cluster. A single node is a standalone server.
  *
  * @param etcdPorts empty unless the nodes serve etcd's API, whose gateway then gets the probes
  */
-public record VarveDatabase(
+record VarveDatabase(
     List<String> server,
     List<Node> nodes,
-    Http http,
     @Nullable NodeKeyStore keyStore,
     Map<Node, Integer> etcdPorts)
     implements Database {
   private static final String WRITE =
       "{\"success\":[{\"put\":{\"key\":\"probe\",\"value\":\"" + PROBE_VALUE + "\"}}]}";
 
-  /** Returns the command that starts a node as a single store. */
-  public static List<String> singleCommand(List<String> server, Node node) {
+  @Override
+  public List<String> command(Node node) {
     List<String> command = new ArrayList<>(server);
     command.addAll(1, List.of("-Djava.io.tmpdir=" + node.temporaryDirectory(), "-XX:-UsePerfData"));
     command.add("--server.port=" + node.httpPort());
     command.add("--varve.data-dir=" + node.dataDirectory());
-    return command;
-  }
-
-  @Override
-  public List<String> command(Node node) {
+    if (nodes.size() == 1) {
+      return command;
+    }
     String members =
         nodes.stream()
             .map(each -> each.id() + "=" + each.peerAddress() + "/" + each.httpPort())
             .collect(joining(","));
-    List<String> command = singleCommand(server, node);
+
     command.add("--varve.cluster.enabled=true");
     command.add("--varve.cluster.node-id=" + node.id());
     command.add("--varve.cluster.members=" + members);
@@ -67,11 +64,14 @@ public record VarveDatabase(
 
   @Override
   public Optional<JsonNode> status(Node node) {
-    return http.get(node, "/v1/cluster", STATUS_TIMEOUT).map(Http::parse);
+    return node.api(STATUS_TIMEOUT).tryGet("/v1/cluster").map(Api::parse);
   }
 
   @Override
   public OptionalLong termAsLeader(Node node) {
+    if (nodes.size() == 1) {
+      return OptionalLong.of(0);
+    }
     return status(node).stream()
         .filter(status -> status.path("leader").asString("").equals(node.id()))
         .mapToLong(status -> status.required("term").asLong())
@@ -80,28 +80,31 @@ public record VarveDatabase(
 
   @Override
   public boolean isReady(Node node) {
-    return http.get(node, "/readyz", STATUS_TIMEOUT).isPresent()
-        && status(node).filter(status -> status.path("members").size() == nodes.size()).isPresent();
+    return node.api(STATUS_TIMEOUT).tryGet("/readyz").isPresent()
+        && (nodes.size() == 1
+            || status(node)
+                .filter(status -> status.path("members").size() == nodes.size())
+                .isPresent());
   }
 
   @Override
   public boolean write(Node node, Duration timeout) {
     return etcdPorts.isEmpty()
-        ? http.post(node, "/v1/txn", WRITE, timeout).isPresent()
-        : http.post(node, "/v3/kv/put", EtcdDatabase.WRITE, timeout).isPresent();
+        ? node.api(timeout).tryPost("/v1/txn", WRITE).isPresent()
+        : node.api(timeout).tryPost("/v3/kv/put", EtcdDatabase.WRITE).isPresent();
   }
 
   @Override
   public boolean read(Node node, Duration timeout) {
     return etcdPorts.isEmpty()
-        ? http.get(node, "/v1/kv/probe", timeout).isPresent()
-        : http.post(node, "/v3/kv/range", "{" + EtcdDatabase.KEY + "}", timeout).isPresent();
+        ? node.api(timeout).tryGet("/v1/kv/probe").isPresent()
+        : node.api(timeout).tryPost("/v3/kv/range", "{" + EtcdDatabase.KEY + "}").isPresent();
   }
 
   @Override
   public void transfer(Node leader, Node successor) {
     String body = "{\"to\":\"" + successor.id() + "\"}";
-    var _ = http.post(leader, "/v1/admin/cluster/transfer", body, ADMIN_TIMEOUT);
+    var _ = leader.api(ADMIN_TIMEOUT).tryPost("/v1/admin/cluster/transfer", body);
   }
 
   @Override
@@ -111,9 +114,9 @@ public record VarveDatabase(
   public void afterEmptyStart(Node empty, Node member) {
     String body =
         "{\"id\":\"%s\",\"address\":\"%s\",\"http\":\"%s\"}"
-            .formatted(empty.id(), empty.peerAddress(), empty.uri("/").getAuthority());
+            .formatted(empty.id(), empty.peerAddress(), empty.api().node().getAuthority());
     Waits.await(
         "the addition of node " + empty.id(),
-        () -> http.post(member, "/v1/admin/cluster/members", body, ADMIN_TIMEOUT).isPresent());
+        () -> member.api(ADMIN_TIMEOUT).tryPost("/v1/admin/cluster/members", body).isPresent());
   }
 }

@@ -1,7 +1,11 @@
 package io.varve.faults.cluster;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Waits for times and conditions. An interrupt becomes an {@link IllegalStateException}. */
 public final class Waits {
@@ -17,6 +21,15 @@ public final class Waits {
     if (!holdsWithin(PATIENCE, condition)) {
       throw new IllegalStateException("Waited " + PATIENCE.toSeconds() + " s for " + what + ".");
     }
+  }
+
+  /**
+   * Polls until there is a result; throws {@link IllegalStateException} after {@link #PATIENCE}.
+   */
+  static <T> T awaitResult(String what, Supplier<Optional<T>> attempt) {
+    List<T> found = new ArrayList<>();
+    await(what, () -> attempt.get().map(found::add).isPresent());
+    return found.getFirst();
   }
 
   /** Polls a condition, and returns whether it came true in time. */

@@ -1,6 +1,7 @@
 package io.varve.faults.histories;
 
-import io.varve.faults.histories.Api.Failure;
+import io.varve.faults.cluster.Api;
+import io.varve.faults.cluster.Api.Failure;
 import io.varve.faults.histories.Step.Kind;
 import io.varve.faults.histories.Txn.Outcome;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.varve.faults.histories;
 
 import io.varve.client.VarveClient;
+import io.varve.faults.cluster.Api;
 import io.varve.faults.histories.Attempt.Completion;
 import io.varve.faults.histories.Attempt.Via;
 import io.varve.faults.histories.Keys.State;
@@ -14,6 +15,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,7 @@ final class Clients implements AutoCloseable {
 
   private final HistoryRun.Plan plan;
   private final @Nullable VarveClient shared;
+  private final Function<Supplier<Outcome>, Outcome> gate;
   private final Workload workload;
   private final Keys keys;
   private final Keys markers;
@@ -41,12 +45,14 @@ final class Clients implements AutoCloseable {
    * Clients that are not started yet.
    *
    * @param shared the Java client that runs all transactions, or null for plain HTTP calls
+   * @param gate runs each transaction that may write to the log, and can hold it back
    * @param prefix of the keys; a restored store continues with the same one
    * @param values the last value written, in this history or an earlier one
    */
   Clients(
       HistoryRun.Plan plan,
       @Nullable VarveClient shared,
+      Function<Supplier<Outcome>, Outcome> gate,
       Workload workload,
       String prefix,
       AtomicLong values,
@@ -54,19 +60,20 @@ final class Clients implements AutoCloseable {
       throws IOException {
     this.plan = plan;
     this.shared = shared;
+    this.gate = gate;
     this.workload = workload;
-    this.keys = new Keys(prefix + workload.label() + "/");
+    this.keys = new Keys(prefix + workload + "/");
     this.markers = new Keys(prefix + "commits/" + file.getFileName() + "/");
     this.values = values;
     this.recorder = new Recorder(file);
   }
 
   /** Records the state of the store as the first transaction, and starts the clients. */
-  void start(Servers servers, SplittableRandom random) {
+  void start(List<Api> nodes, SplittableRandom random) {
     if (workload == Workload.BANK) {
-      servers.patiently(api -> api.post("/v1/txn", openAccounts()));
+      nodes.getFirst().patiently(api -> api.post("/v1/txn", openAccounts()));
     }
-    State state = servers.patiently(keys::readAll);
+    State state = nodes.getFirst().patiently(keys::readAll);
     if (!state.values().isEmpty()) {
       // The checker of the bank in Jepsen knows no such operation, and skips named processes.
       Object process = workload == Workload.BANK ? Edn.keyword("setup") : 0;
@@ -78,8 +85,7 @@ final class Clients implements AutoCloseable {
       int client = i;
       SplittableRandom own = random.split();
       running.add(
-          CompletableFuture.runAsync(
-              () -> work(client, servers.nodes(), own), Thread.ofVirtual()::start));
+          CompletableFuture.runAsync(() -> work(client, nodes, own), Thread.ofVirtual()::start));
     }
   }
 
@@ -106,7 +112,11 @@ final class Clients implements AutoCloseable {
       for (int i = 0; i < BURST && !isOver; i++) {
         // A pure reader is never held up by a write, so it keeps asking a node that is cut off.
         List<Step> steps = workload.next(random, values, (client + 1) % READER_ONE_IN != 0);
-        if (run(process, node + 1, nodes.get(node), steps, via(steps, random)) == Outcome.INFO) {
+        Via via = via(steps, random);
+        long current = process;
+        Supplier<Outcome> attempt = () -> run(current, node + 1, nodes.get(node), steps, via);
+        boolean onlyReads = !Step.writes(steps) && (via == Via.GET || via == Via.ONE_SHOT);
+        if ((onlyReads ? attempt.get() : gate.apply(attempt)) == Outcome.INFO) {
           process += plan.clients(); // its transaction may still be running
         }
       }
@@ -152,23 +162,23 @@ final class Clients implements AutoCloseable {
   }
 
   /** Stops the clients, reads all keys, and then records which transactions have committed. */
-  void finish(Servers servers) {
+  void finish(Api node) {
     isOver = true;
     running.forEach(CompletableFuture::join);
     List<Step> reads = workload.readAll(values.get());
     recorder.add("invoke", 0, workload.toEdn(reads, false));
-    State state = servers.patiently(keys::readAll);
+    State state = node.patiently(keys::readAll);
     List<Step> results =
         reads.stream()
             .map(read -> read.withValue(state.values().getOrDefault(read.key(), Edn.NIL)))
             .toList();
     recordOk(0, "get", results, state.revision());
-    note("commits", servers.patiently(markers::readAll).revisions());
+    note("commits", node.patiently(markers::readAll).revisions());
   }
 
   /** Records the state of the store that has replaced the one of this history. */
-  void noteRestored(Servers servers, long checkpoint) {
-    State state = servers.patiently(keys::readAll);
+  void noteRestored(Api node, long checkpoint) {
+    State state = node.patiently(keys::readAll);
     note(
         "restored",
         Edn.map("checkpoint", checkpoint, "revision", state.revision(), "state", state.values()));

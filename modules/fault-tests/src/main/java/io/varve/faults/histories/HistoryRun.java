@@ -1,7 +1,14 @@
 package io.varve.faults.histories;
 
 import io.varve.client.VarveClient;
-import io.varve.faults.cluster.FaultTarget;
+import io.varve.faults.cluster.Api;
+import io.varve.faults.cluster.Cluster;
+import io.varve.faults.cluster.Fault;
+import io.varve.faults.cluster.FaultReport;
+import io.varve.faults.cluster.FaultRun;
+import io.varve.faults.cluster.Nemesis;
+import io.varve.faults.cluster.Waits;
+import io.varve.faults.histories.Txn.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,48 +20,41 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Runs workloads side by side on a target, with one fault after the other, and records a history
- * for each workload and store. A restore undoes acknowledged writes on purpose and gives the store
- * a new id, so it ends the histories and begins new ones.
+ * Runs workloads side by side, and records a history for each workload and store. A restore undoes
+ * acknowledged writes on purpose and gives the store a new id, so it ends the histories and begins
+ * new ones.
  */
-public final class HistoryRun {
-  private static final Duration LOOK_EVERY = Duration.ofMillis(20);
+public final class HistoryRun implements AutoCloseable {
 
   /**
-   * What a run does.
+   * What the clients do.
    *
-   * @param faults in this order, and then again; see {@link #faults}
-   * @param rounds the number of faults
    * @param transactions that each workload must have acknowledged before and after each fault
-   * @param hold the longest time for which a fault lasts; the shortest is half of it
    * @param clients for each workload
    * @param pace the most transactions per second, for each workload
    * @param isolation of interactive transactions
-   * @param token a bearer token, or empty
    */
   public record Plan(
       List<Workload> workloads,
-      List<String> faults,
-      int rounds,
       int transactions,
-      Duration hold,
       int clients,
       int pace,
       String isolation,
-      String token,
       long seed) {}
 
   private final Plan plan;
-  private final FaultTarget target;
+  private final List<Api> nodes;
   private final @Nullable VarveClient shared;
-  private final Servers servers;
+  private final Function<Supplier<Outcome>, Outcome> gate;
   private final Path directory;
   private final SplittableRandom random;
   private final String prefix = "histories/" + UUID.randomUUID() + "/";
@@ -62,148 +62,135 @@ public final class HistoryRun {
   private final List<Clients> running = new ArrayList<>();
   private final List<Path> files = new ArrayList<>();
 
-  private HistoryRun(
+  /**
+   * Prepares histories in a directory. Transactions go through {@code shared}, unless it is null.
+   */
+  public HistoryRun(Plan plan, List<Api> nodes, @Nullable VarveClient shared, Path directory) {
+    this(plan, nodes, shared, Supplier::get, directory);
+  }
+
+  HistoryRun(
       Plan plan,
-      FaultTarget target,
+      List<Api> nodes,
       @Nullable VarveClient shared,
-      Servers servers,
+      Function<Supplier<Outcome>, Outcome> gate,
       Path directory) {
     this.plan = plan;
-    this.target = target;
+    this.nodes = nodes;
     this.shared = shared;
-    this.servers = servers;
+    this.gate = gate;
     this.directory = directory;
     this.random = new SplittableRandom(plan.seed);
   }
 
-  /** Returns the faults that can happen to a target. A running service gets none. */
-  public static List<String> faults(FaultTarget target) {
-    List<String> faults = new ArrayList<>(target.faults());
-    if (!faults.isEmpty()) {
-      faults.addAll(List.of("flush", "prune"));
-      if (target.uris().size() == 1) { // a cluster is restored while it is stopped
-        faults.add("restore");
-      }
-    }
-    return faults;
+  /** Returns the faults that histories can have. A cluster is only restored while it is stopped. */
+  public static List<Fault> faults(boolean isCluster) {
+    return isCluster
+        ? Stream.concat(
+                Fault.available().stream().filter(fault -> !fault.isQuiet()),
+                Stream.of(Fault.FLUSH, Fault.PRUNE))
+            .toList()
+        : List.of(Fault.KILL, Fault.PAUSE, Fault.FLUSH, Fault.PRUNE, Fault.RESTORE);
   }
 
-  /** Throws {@link IllegalArgumentException} unless a running service lets the token read. */
-  public static void requireAccess(FaultTarget target, String token) {
-    try (Servers servers = new Servers(target, token)) {
-      servers.nodes().getFirst().withTimeout(Duration.ofMinutes(1)).get("/v1/kv/histories/none");
-    } catch (Api.Failure e) {
-      throw new IllegalArgumentException(
-          "The service at " + target.uris().getFirst() + " cannot be used: " + e.getMessage(), e);
+  /** Records rounds without faults, and returns the files. */
+  public List<Path> record(int rounds) throws IOException {
+    begin();
+    for (int round = 0; round <= rounds; round++) {
+      awaitTransactions();
     }
+    finish();
+    return files;
   }
 
   /**
-   * Records histories into a directory, and returns their files. Throws {@link
-   * IllegalArgumentException} if the plan has a fault that the target lacks.
+   * Records rounds with faults, and returns the files. Throws {@link IllegalStateException} if the
+   * nodes do not recover.
+   *
+   * @param faults in this order, and then again
+   * @param hold the longest time for which a fault lasts; the shortest is half of it
    */
-  public static List<Path> record(
-      Plan plan, FaultTarget target, Path directory, Consumer<String> progress) throws IOException {
-    return record(plan, target, null, directory, progress);
-  }
-
-  /** Records histories whose transactions all go through {@code shared}, unless that is null. */
-  static List<Path> record(
-      Plan plan,
-      FaultTarget target,
-      @Nullable VarveClient shared,
-      Path directory,
-      Consumer<String> progress)
+  public List<Path> record(
+      Cluster cluster, List<Fault> faults, int rounds, Duration hold, Consumer<String> progress)
       throws IOException {
-    if (!faults(target).containsAll(plan.faults)) {
-      throw new IllegalArgumentException("The faults of this target are " + faults(target) + ".");
-    }
-    Files.createDirectories(directory);
-    try (Servers servers = new Servers(target, plan.token)) {
-      HistoryRun run = new HistoryRun(plan, target, shared, servers, directory);
-      try {
-        run.run(progress);
-        return run.files;
-      } finally {
-        run.closeHistories();
-      }
-    }
-  }
-
-  private void run(Consumer<String> progress) throws IOException {
-    await("the target is ready", target::isWhole);
-    beginHistories();
+    var schedule =
+        new FaultRun.Plan(
+            IntStream.range(0, rounds)
+                .mapToObj(round -> faults.get(round % faults.size()))
+                .toList(),
+            () -> Duration.ofNanos(random.nextLong(hold.toNanos() / 2, hold.toNanos() + 1)),
+            null,
+            plan.seed);
+    begin();
     awaitTransactions();
-    for (int round = 0; round < plan.rounds; round++) {
-      String fault = plan.faults.isEmpty() ? "none" : plan.faults.get(round % plan.faults.size());
-      progress.accept("round " + (round + 1) + ": " + fault);
-      switch (fault) {
-        case "none" -> {}
-        case "flush" -> maintain(fault, api -> api.post("/v1/admin/flush"));
-        case "prune" ->
-            maintain(
-                fault,
-                api -> api.post("/v1/admin/prune", Map.of("keepVersions", 1, "keepAge", "PT0S")));
-        case "restore" -> restore();
-        default -> disturb(fault);
-      }
-      awaitTransactions();
+    FaultReport report = new FaultRun(schedule, cluster, null, progress).run(this::runRound);
+    if (!report.isPass()) {
+      throw new IllegalStateException(report.outages().getFirst());
     }
-    running.forEach(clients -> clients.finish(servers));
+    finish();
+    return files;
   }
 
-  private void beginHistories() throws IOException {
+  private void runRound(Fault fault, Nemesis.Action injection) throws IOException {
+    switch (fault) {
+      case NONE -> {}
+      case FLUSH -> maintain(fault, api -> api.post("/v1/admin/flush"));
+      case PRUNE ->
+          maintain(
+              fault,
+              api -> api.post("/v1/admin/prune", Map.of("keepVersions", 1, "keepAge", "PT0S")));
+      case RESTORE -> restore();
+      default -> {
+        note("start-" + fault, Edn.NIL);
+        injection.run();
+        note("stop-" + fault, Edn.NIL);
+      }
+    }
+    awaitTransactions();
+  }
+
+  /** Begins a history for each workload, and starts its clients. */
+  void begin() throws IOException {
     int store = files.size() / plan.workloads.size() + 1;
     for (Workload workload : plan.workloads) {
-      Path file = directory.resolve(workload.label() + "-" + store + ".edn");
+      Path file = Files.createDirectories(directory).resolve(workload + "-" + store + ".edn");
       AtomicLong last = values.computeIfAbsent(workload, _ -> new AtomicLong());
       files.add(file);
-      running.add(new Clients(plan, shared, workload, prefix, last, file));
-      running.getLast().start(servers, random);
+      running.add(new Clients(plan, shared, gate, workload, prefix, last, file));
+      running.getLast().start(nodes, random);
     }
   }
 
-  private void closeHistories() throws IOException {
-    for (Clients clients : running) {
-      clients.close();
-    }
-    running.clear();
+  /** Stops the clients, and completes their histories with the state of the store. */
+  void finish() {
+    running.forEach(clients -> clients.finish(nodes.getFirst()));
   }
 
-  private void disturb(String fault) throws IOException {
-    await("the target is whole before " + fault, target::isWhole);
-    note("start-" + fault, Edn.NIL);
-    target.cause(fault);
-    long longest = plan.hold.toNanos();
-    long end = System.nanoTime() + random.nextLong(longest / 2, longest + 1);
-    await("the fault is over", () -> System.nanoTime() - end > 0);
-    target.mend();
-    await("the target is whole after " + fault, target::isWhole);
-    note("stop-" + fault, Edn.NIL);
+  List<Path> files() {
+    return files;
   }
 
-  private void maintain(String job, Servers.Call<JsonNode> call) {
+  private void maintain(Fault job, Api.Call<JsonNode> call) {
     note("start-" + job, Edn.NIL);
-    List<Long> versions = new ArrayList<>();
-    for (Api node : servers.nodes()) {
-      versions.add(Servers.patiently(node, call).required("versions").asLong());
-    }
+    List<Long> versions =
+        nodes.stream().map(node -> node.patiently(call).required("versions").asLong()).toList();
     note("stop-" + job, Edn.map("versions", versions));
   }
 
   /** Takes a checkpoint under load, and restores it once there are later writes to undo. */
   private void restore() throws IOException {
-    JsonNode checkpoint = servers.patiently(api -> api.post("/v1/admin/checkpoints"));
+    Api node = nodes.getFirst();
+    JsonNode checkpoint = node.patiently(api -> api.post("/v1/admin/checkpoints"));
     long revision = checkpoint.required("revision").asLong();
     note("checkpoint", revision);
     awaitTransactions();
-    running.forEach(clients -> clients.finish(servers));
+    finish();
     String path = "/v1/admin/checkpoints/" + checkpoint.required("id").asString() + "/restore";
     Map<String, ?> replaced = Map.of("storeId", checkpoint.required("storeId").asString());
-    servers.patiently(api -> api.post(path, replaced));
-    running.forEach(clients -> clients.noteRestored(servers, revision));
-    closeHistories();
-    beginHistories();
+    node.patiently(api -> api.post(path, replaced));
+    running.forEach(clients -> clients.noteRestored(node, revision));
+    close();
+    begin();
   }
 
   private void note(String function, Object value) {
@@ -216,18 +203,18 @@ public final class HistoryRun {
       Clients clients = running.get(i);
       while (clients.acknowledged() < before.get(i) + plan.transactions) {
         long sofar = clients.acknowledged();
-        await("a transaction is acknowledged", () -> clients.acknowledged() > sofar);
+        if (!Waits.holdsWithin(Api.PATIENCE, () -> clients.acknowledged() > sofar)) {
+          throw new IllegalStateException("No transaction was acknowledged in " + Api.PATIENCE);
+        }
       }
     }
   }
 
-  private static void await(String what, BooleanSupplier condition) {
-    long began = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - began > Servers.PATIENCE.toNanos()) {
-        throw new IllegalStateException("Not within " + Servers.PATIENCE + ": " + what);
-      }
-      LockSupport.parkNanos(LOOK_EVERY.toNanos());
+  @Override
+  public void close() throws IOException {
+    for (Clients clients : running) {
+      clients.close();
     }
+    running.clear();
   }
 }

@@ -1,6 +1,7 @@
 package io.varve.faults.histories;
 
-import io.varve.faults.histories.Api.Failure;
+import io.varve.faults.cluster.Api;
+import io.varve.faults.cluster.Api.Failure;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,15 +1,15 @@
 package io.varve.faults.histories;
 
 import io.varve.client.VarveClient;
+import io.varve.faults.cluster.Api;
 import io.varve.faults.histories.Txn.Outcome;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /** Records one history at a time through the Java client, beside other work, and checks it. */
@@ -18,7 +18,7 @@ public final class SingleHistory implements AutoCloseable {
   private static final int PACE_PER_CLIENT = 12;
 
   private final VarveClient client;
-  private final Servers servers;
+  private final Api node;
   private final HistoryRun.Plan plan;
 
   /**
@@ -27,11 +27,9 @@ public final class SingleHistory implements AutoCloseable {
    */
   public SingleHistory(VarveClient client, URI url, SSLContext trust, String token, int pace) {
     this.client = client;
-    this.servers = new Servers(HttpClient.newBuilder().sslContext(trust), List.of(url), token);
+    this.node = new Api(Api.newClient(trust), url, token);
     int clients = Math.max(FEWEST_CLIENTS, pace / PACE_PER_CLIENT);
-    this.plan =
-        new HistoryRun.Plan(
-            List.of(), List.of(), 0, 0, Duration.ZERO, clients, pace, "SERIALIZABLE", "", 0);
+    this.plan = new HistoryRun.Plan(List.of(), 0, clients, pace, "SERIALIZABLE", 0);
   }
 
   /**
@@ -43,10 +41,11 @@ public final class SingleHistory implements AutoCloseable {
    */
   public long run(Workload workload, String prefix, Path file, Runnable meanwhile)
       throws IOException {
-    try (Clients clients = new Clients(plan, client, workload, prefix, new AtomicLong(), file)) {
-      clients.start(servers, new SplittableRandom());
+    try (Clients clients =
+        new Clients(plan, client, Supplier::get, workload, prefix, new AtomicLong(), file)) {
+      clients.start(List.of(node), new SplittableRandom());
       meanwhile.run();
-      clients.finish(servers);
+      clients.finish(node);
     }
     Verdict verdict = Verdict.of(file);
     if (!verdict.isValid(false)) {
@@ -57,6 +56,6 @@ public final class SingleHistory implements AutoCloseable {
 
   @Override
   public void close() {
-    servers.close();
+    node.client().shutdownNow();
   }
 }

@@ -72,6 +72,12 @@ public final class Verdict {
     return history.txns().stream().filter(txn -> txn.type() == type).count();
   }
 
+  long acknowledgedWrites() {
+    return history.txns().stream()
+        .filter(txn -> txn.isOk() && txn.writes() && !txn.isInitial())
+        .count();
+  }
+
   /** Whether the history is strictly serializable, or at least obeys snapshot isolation. */
   public boolean isValid(boolean snapshotSuffices) {
     return count(Outcome.OK) > 0

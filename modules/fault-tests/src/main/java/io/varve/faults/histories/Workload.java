@@ -28,7 +28,8 @@ public enum Workload {
   private static final int WIDEST_RANGE = 12;
 
   /** Returns its name in options, file names and keys. */
-  String label() {
+  @Override
+  public String toString() {
     return Edn.name(this);
   }
 

@@ -1,49 +1,37 @@
 package io.varve.faults.powercut;
 
-import io.varve.faults.cluster.Http;
+import io.varve.faults.cluster.Cluster;
+import io.varve.faults.cluster.ClusterSetup;
 import io.varve.faults.cluster.Node;
 import io.varve.faults.cluster.Sandbox;
-import io.varve.faults.cluster.Subprocesses;
-import io.varve.faults.cluster.VarveDatabase;
 import io.varve.faults.cluster.Waits;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /**
  * The nodes of a {@link PowerCutRun}, each with a {@link VolatileDisk}, on one {@link PowerSupply}.
  * Not thread-safe.
  */
 final class Machines implements AutoCloseable {
-  private static final int HTTP_PORT = 8080;
-  private static final int PEER_PORT = 9600;
-
-  private final PowerCutPlan plan;
-  private final Http http;
-  private final List<Node> nodes = new ArrayList<>();
+  private final Cluster cluster;
+  private final List<Node> nodes;
   private final List<VolatileDisk> disks = new ArrayList<>();
-  private final VarveDatabase cluster;
+
   private final PowerSupply power;
 
   /** Creates and formats the disks, and starts nothing. */
-  Machines(PowerCutPlan plan, Path directory, Http http, SplittableRandom random)
-      throws IOException {
+  Machines(PowerCutPlan plan, Path directory, SplittableRandom random) throws IOException {
     if (!Sandbox.isInside()) {
       throw new IllegalStateException("Power is only cut in a sandbox.");
     }
-    this.plan = plan;
-    this.http = http;
-    Subprocesses.run("ip", "link", "set", "lo", "up");
-    for (int i = 1; i <= plan.nodes(); i++) {
-      URI uri = URI.create("http://127.0.0.1:" + (HTTP_PORT + i));
-      nodes.add(new Node("n" + i, uri, PEER_PORT + i, directory.resolve("n" + i)));
-    }
-    cluster = new VarveDatabase(plan.server(), nodes, http, null, Map.of());
+    List<String> server = Stream.concat(plan.server().stream(), plan.settings().stream()).toList();
+    cluster = new Cluster(directory, ClusterSetup.varve(server, plan.nodes()), List.of());
+    nodes = cluster.nodes();
     power = new PowerSupply(nodes);
     for (Node node : nodes) {
       disks.add(new VolatileDisk(plan.fileSystem(), node.volume(), power, random.split()));
@@ -65,15 +53,7 @@ final class Machines implements AutoCloseable {
 
   /** Starts the processes, and does not wait for them. */
   void start() throws IOException {
-    for (Node node : nodes) {
-      List<String> command =
-          new ArrayList<>(
-              nodes.size() == 1
-                  ? VarveDatabase.singleCommand(plan.server(), node)
-                  : cluster.command(node));
-      command.addAll(plan.settings());
-      node.start(command);
-    }
+    var _ = cluster.launch();
   }
 
   /** Waits until all nodes are ready or the power is off; throws if a node fails to start. */
@@ -95,7 +75,7 @@ final class Machines implements AutoCloseable {
   }
 
   private boolean isReady(Node node) {
-    return node.isListening() && http.get(node, "/readyz", Waits.PATIENCE).isPresent();
+    return node.isListening() && node.api(Waits.PATIENCE).tryGet("/readyz").isPresent();
   }
 
   /** Mounts the disks again after a cut. */
@@ -124,8 +104,6 @@ final class Machines implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    for (Node node : nodes) {
-      node.close();
-    }
+    cluster.close();
   }
 }

@@ -1,6 +1,5 @@
 package io.varve.faults.powercut;
 
-import io.varve.faults.cluster.Http;
 import io.varve.faults.cluster.Node;
 import io.varve.faults.cluster.Sandbox;
 import io.varve.faults.cluster.Waits;
@@ -35,7 +34,7 @@ public final class PowerCutRun {
   private static final int RESTORE_FLUSHES = 160;
 
   private final PowerCutPlan plan;
-  private final Http http;
+
   private final Machines machines;
   private final PowerSupply power;
   private final SplittableRandom random;
@@ -46,13 +45,10 @@ public final class PowerCutRun {
   private long flushesOfLastStart;
 
   private PowerCutRun(
-      PowerCutPlan plan,
-      Http http,
-      Machines machines,
-      SplittableRandom random,
-      Consumer<String> progress) {
+      PowerCutPlan plan, Machines machines, SplittableRandom random, Consumer<String> progress) {
+
     this.plan = plan;
-    this.http = http;
+
     this.machines = machines;
     this.random = random;
     this.progress = progress;
@@ -71,9 +67,8 @@ public final class PowerCutRun {
   public static PowerCutReport run(PowerCutPlan plan, Path directory, Consumer<String> progress)
       throws IOException {
     SplittableRandom random = new SplittableRandom(plan.seed());
-    try (Http http = new Http(null);
-        Machines machines = new Machines(plan, directory.toAbsolutePath(), http, random)) {
-      return new PowerCutRun(plan, http, machines, random, progress)
+    try (Machines machines = new Machines(plan, directory.toAbsolutePath(), random)) {
+      return new PowerCutRun(plan, machines, random, progress)
           .runRounds(directory.resolve("report.txt"));
     }
   }
@@ -111,7 +106,7 @@ public final class PowerCutRun {
     if (plan.control() == Control.IGNORED_FLUSHES) {
       machines.disks().forEach(VolatileDisk::ignoreFlushes);
     }
-    StoreCalls store = new StoreCalls(http, machines.nodes().get(random.nextInt(plan.nodes())));
+    StoreCalls store = new StoreCalls(machines.nodes().get(random.nextInt(plan.nodes())));
     if (round % 6 == 2) {
       cutCheckpoint(store);
     } else if (round % 6 == 4 && plan.nodes() == 1) { // a cluster is not restored while it runs
@@ -195,7 +190,7 @@ public final class PowerCutRun {
 
   /** Returns a load that has had some commits. Closing it cuts the power at the latest. */
   private WriteLoad startLoad() {
-    WriteLoad load = new WriteLoad(machines, http, model, random, acknowledged);
+    WriteLoad load = new WriteLoad(machines, model, random, acknowledged);
     load.awaitMore(random.nextInt(1, MAX_COMMITS_BEFORE_CUT));
     return load;
   }
@@ -233,7 +228,7 @@ public final class PowerCutRun {
   /** Checks the store and the checkpoints of every node. */
   private void check(long cutNanos) {
     for (Node node : machines.nodes()) {
-      StoreCalls store = new StoreCalls(http, node);
+      StoreCalls store = new StoreCalls(node);
       List<Commit> lost = model.check(store.entries());
       store.requireOpen();
       if (!lost.isEmpty()) {

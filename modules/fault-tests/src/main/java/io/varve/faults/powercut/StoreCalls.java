@@ -1,10 +1,9 @@
 package io.varve.faults.powercut;
 
-import io.varve.faults.cluster.Http;
+import io.varve.faults.cluster.Api;
 import io.varve.faults.cluster.Node;
 import io.varve.faults.cluster.Waits;
 import io.varve.faults.powercut.DurabilityModel.Entry;
-import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -18,7 +17,7 @@ import tools.jackson.databind.JsonNode;
  * The calls with which a {@link PowerCutRun} inspects and administers a node. All but the two that
  * a cut may interrupt throw {@link GuaranteeViolation} if the node refuses them.
  */
-record StoreCalls(Http http, Node node) {
+record StoreCalls(Node node) {
   private static final String CHECKPOINTS = "/v1/admin/checkpoints";
   private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
@@ -40,7 +39,7 @@ record StoreCalls(Http http, Node node) {
   Map<String, Entry> entries() {
     HttpRequest.Builder request = HttpRequest.newBuilder().header("Accept", "application/x-ndjson");
     Map<String, Entry> entries = new HashMap<>();
-    List<JsonNode> lines = call("/v1/entries", request, 200).lines().map(Http::parse).toList();
+    List<JsonNode> lines = call("/v1/entries", request, 200).lines().map(Api::parse).toList();
     if (!lines.getLast().path("done").asBoolean(false)) {
       throw new GuaranteeViolation(
           "The scan of node " + node.id() + " ends with " + lines.getLast());
@@ -55,22 +54,22 @@ record StoreCalls(Http http, Node node) {
 
   void requireReportedAsLost(long revision) {
     String problem = call("/v1/count?revision=" + revision, HttpRequest.newBuilder(), 410);
-    if (!Http.parse(problem).required("code").asString().equals("REVISION_LOST")) {
+    if (!Api.parse(problem).required("code").asString().equals("REVISION_LOST")) {
       throw new GuaranteeViolation("A read at the lost revision " + revision + " gets " + problem);
     }
   }
 
   /** Returns the new checkpoint if it was acknowledged. */
   Optional<Checkpoint> createCheckpoint() {
-    return http.post(node, CHECKPOINTS, "", Waits.PATIENCE)
-        .map(Http::parse)
+    return node.api(Waits.PATIENCE)
+        .tryPost(CHECKPOINTS, "")
         .map(it -> new Checkpoint(it.required("id").asString(), it.required("revision").asLong()));
   }
 
   /** Returns whether the restore was acknowledged. */
   boolean restore(Checkpoint checkpoint, String storeId) {
     String path = CHECKPOINTS + "/" + checkpoint.id() + "/restore";
-    return http.post(node, path, "{\"storeId\":\"" + storeId + "\"}", Waits.PATIENCE).isPresent();
+    return node.api(Waits.PATIENCE).tryPost(path, "{\"storeId\":\"" + storeId + "\"}").isPresent();
   }
 
   List<String> checkpointIds() {
@@ -87,7 +86,7 @@ record StoreCalls(Http http, Node node) {
 
   void verifyAndDelete(String checkpointId) {
     String path = CHECKPOINTS + "/" + checkpointId;
-    JsonNode result = Http.parse(call(path + "/verify", Http.postOf(""), 200));
+    JsonNode result = Api.parse(call(path + "/verify", Api.postOf(""), 200));
     if (!result.required("ok").asBoolean()) {
       throw new GuaranteeViolation("A checkpoint of node " + node.id() + " is damaged: " + result);
     }
@@ -95,7 +94,7 @@ record StoreCalls(Http http, Node node) {
   }
 
   private JsonNode get(String path) {
-    return Http.parse(call(path, HttpRequest.newBuilder(), 200));
+    return Api.parse(call(path, HttpRequest.newBuilder(), 200));
   }
 
   /** Returns the body of the response. Retries after 503, which an election may cause. */
@@ -104,8 +103,8 @@ record StoreCalls(Http http, Node node) {
     while (true) {
       HttpResponse<String> response;
       try {
-        response = http.send(node, path, request, Waits.PATIENCE);
-      } catch (IOException e) {
+        response = node.api(Waits.PATIENCE).exchange(path, request);
+      } catch (Api.Failure e) {
         throw new GuaranteeViolation(
             "Node %s does not respond to %s: %s".formatted(node.id(), path, e));
       }

@@ -1,6 +1,5 @@
 package io.varve.faults.powercut;
 
-import io.varve.faults.cluster.Http;
 import io.varve.faults.cluster.Node;
 import io.varve.faults.cluster.Waits;
 import io.varve.faults.powercut.DurabilityModel.Commit;
@@ -29,7 +28,7 @@ final class WriteLoad implements AutoCloseable {
 
   private final List<Node> nodes;
   private final PowerSupply power;
-  private final Http http;
+
   private final DurabilityModel model;
   private final ExecutorService clients = Executors.newCachedThreadPool();
   private final AtomicLong acknowledged;
@@ -37,15 +36,12 @@ final class WriteLoad implements AutoCloseable {
 
   /** Starts the clients, which count their commits in {@code acknowledged}. */
   WriteLoad(
-      Machines machines,
-      Http http,
-      DurabilityModel model,
-      SplittableRandom random,
-      AtomicLong acknowledged) {
+      Machines machines, DurabilityModel model, SplittableRandom random, AtomicLong acknowledged) {
+
     this.acknowledged = acknowledged;
     nodes = machines.nodes();
     power = machines.power();
-    this.http = http;
+
     this.model = model;
     for (int i = 0; i < WRITERS; i++) {
       int writer = i;
@@ -69,8 +65,7 @@ final class WriteLoad implements AutoCloseable {
     var transaction = RandomTransaction.of(TRANSACTIONS.incrementAndGet(), writer, random);
     model.sent(transaction);
     Node node = nodes.get(writer % nodes.size());
-    Optional<JsonNode> response =
-        http.post(node, "/v1/txn", transaction.toJson(), Waits.PATIENCE).map(Http::parse);
+    Optional<JsonNode> response = node.api(Waits.PATIENCE).tryPost("/v1/txn", transaction.toJson());
     if (response.isEmpty()) {
       Waits.sleep(PAUSE_AFTER_FAILURE);
       return;
@@ -86,7 +81,7 @@ final class WriteLoad implements AutoCloseable {
       String job = MAINTENANCE.get(random.nextInt(MAINTENANCE.size()));
       String body = job.equals("prune") ? "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}" : "";
       Node node = nodes.get(random.nextInt(nodes.size()));
-      var _ = http.post(node, "/v1/admin/" + job, body, Waits.PATIENCE);
+      var _ = node.api(Waits.PATIENCE).tryPost("/v1/admin/" + job, body);
     }
   }
 

@@ -34,9 +34,8 @@ final class ClusterFaultsLabIT {
     int status = command.start().waitFor();
 
     assertThat(status).as(command.output()).isZero();
-    assertThat(Fault.values())
-        .allSatisfy(
-            fault -> assertThat(command.output()).contains("| `" + fault.label() + "` | 1 |"));
+    assertThat(Fault.ofCluster())
+        .allSatisfy(fault -> assertThat(command.output()).contains("| `" + fault + "` | 1 |"));
   }
 
   @Test

@@ -3,12 +3,11 @@ package io.varve.faults.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -52,39 +51,37 @@ final class FrozenDiskLabIT {
     private InSandbox() {}
 
     public static void main(String[] arguments) throws IOException {
-      Subprocesses.run("ip", "link", "set", "lo", "up");
-      Path directory = Files.createDirectories(Path.of(arguments[1]));
-      try (Http http = new Http(null);
-          Node node = new Node("n1", URI.create("http://127.0.0.1:8080"), 9001, directory)) {
-        Disk disk = new Disk(node.volume());
-        List<String> command =
-            VarveDatabase.singleCommand(
-                List.of(Subprocesses.ofJdk("java"), HEAP, "-jar", arguments[0]), node);
-        command.addAll(List.of(arguments[2].split(" ", -1)));
-        node.start(command);
+      List<String> command =
+          new ArrayList<>(List.of(Subprocesses.ofJdk("java"), HEAP, "-jar", arguments[0]));
+      command.addAll(List.of(arguments[2].split(" ", -1)));
+      List<Fault> faults = List.of(Fault.FREEZE_LEADER_DISK);
+      try (Cluster cluster =
+          new Cluster(Path.of(arguments[1]), ClusterSetup.varve(command, 1), faults)) {
+        Node node = cluster.launch().getFirst();
+        Disk disk = cluster.disk(node);
         node.awaitListening();
         try {
-          freezeAndRead(http, node, disk);
+          freezeAndRead(node, disk);
         } finally {
           disk.repair();
         }
-        Waits.await("a write after the thaw", () -> put(http, node, "after", 1));
+        Waits.await("a write after the thaw", () -> put(node, "after", 1));
       }
     }
 
-    private static void freezeAndRead(Http http, Node node, Disk disk) throws IOException {
-      Waits.await("the first write", () -> put(http, node, "flushed", VALUE_BYTES));
-      assertThat(http.post(node, "/v1/admin/flush", "", TIMEOUT)).isPresent();
-      assertThat(put(http, node, "recent", VALUE_BYTES)).isTrue();
+    private static void freezeAndRead(Node node, Disk disk) throws IOException {
+      Waits.await("the first write", () -> put(node, "flushed", VALUE_BYTES));
+      assertThat(node.api(TIMEOUT).tryPost("/v1/admin/flush", "")).isPresent();
+      assertThat(put(node, "recent", VALUE_BYTES)).isTrue();
       Thread.ofPlatform()
           .daemon()
           .start(
               () -> {
                 while (node.isAlive()) {
-                  var _ = put(http, node, "busy", 100);
+                  var _ = put(node, "busy", 100);
                 }
               });
-      Waits.await("the writer", () -> http.get(node, "/v1/kv/busy", TIMEOUT).isPresent());
+      Waits.await("the writer", () -> node.api(TIMEOUT).tryGet("/v1/kv/busy").isPresent());
 
       disk.freeze();
 
@@ -97,20 +94,16 @@ final class FrozenDiskLabIT {
                 "/v1/count?consistency=local",
                 "/v1/status",
                 "/livez")) {
-          assertThat(http.get(node, path, TIMEOUT).isPresent())
+          assertThat(node.api(TIMEOUT).tryGet(path).isPresent())
               .as("%s, round %s", path, i)
               .isTrue();
         }
       }
     }
 
-    private static boolean put(Http http, Node node, String key, int bytes) {
+    private static boolean put(Node node, String key, int bytes) {
       var request = HttpRequest.newBuilder().PUT(BodyPublishers.ofString("v".repeat(bytes)));
-      try {
-        return Http.isSuccess(http.send(node, "/v1/kv/" + key, request, TIMEOUT));
-      } catch (IOException _) {
-        return false;
-      }
+      return node.api(TIMEOUT).trySend("/v1/kv/" + key, request).isPresent();
     }
   }
 }

@@ -6,12 +6,12 @@ import io.varve.ServerProcess;
 import io.varve.UnreliableProxy;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
+import io.varve.faults.cluster.Cluster;
+import io.varve.faults.cluster.ClusterSetup;
 import io.varve.faults.cluster.Fault;
-import io.varve.faults.cluster.FaultTarget;
 import io.varve.faults.histories.HistoryRun.Plan;
 import io.varve.faults.histories.Txn.Outcome;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,14 +37,15 @@ final class HistoriesIT {
   private static final RetryPolicy RETRY =
       new RetryPolicy(4, Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(10));
 
-  private static FaultTarget node;
+  private static Cluster node;
 
   @TempDir private Path directory;
   private long seed;
 
   @BeforeAll
   static void start(@TempDir Path data) throws IOException {
-    node = FaultTarget.single(data, ServerProcess.command("-Xmx256m"));
+    node = new Cluster(data, ClusterSetup.varve(ServerProcess.command("-Xmx256m"), 1), List.of());
+    node.start();
   }
 
   @AfterAll
@@ -55,7 +56,10 @@ final class HistoriesIT {
   @Test
   void everyFault_leavesHistoriesStrictlySerializable() throws IOException {
     List<Verdict> verdicts =
-        run(node, List.of("flush", "prune", "pause", "restore", "kill"), "SERIALIZABLE");
+        run(
+            node,
+            List.of(Fault.FLUSH, Fault.PRUNE, Fault.PAUSE, Fault.RESTORE, Fault.KILL),
+            "SERIALIZABLE");
     assertThat(verdicts)
         .allSatisfy(verdict -> assertThat(verdict.anomalies()).isEmpty())
         .allSatisfy(verdict -> assertThat(verdict.count(Outcome.OK)).isGreaterThan(TRANSACTIONS))
@@ -76,8 +80,8 @@ final class HistoriesIT {
   void snapshotIsolation_showsItsAnomaliesAndNoOthers() throws IOException {
     Set<String> missing = new HashSet<>(Set.of("G2-item", "write-skew", "phantom"));
     for (int i = 0; i < MOST_RUNS && !missing.isEmpty(); i++) {
-      HistoryRun.requireAccess(new FaultTarget.Running(node.uris()), "");
-      for (Verdict verdict : run(new FaultTarget.Running(node.uris()), List.of(), "SNAPSHOT")) {
+
+      for (Verdict verdict : run(node, List.of(), "SNAPSHOT")) {
         assertThat(verdict.isValid(true)).as(verdict.summary()).isTrue();
         verdict.anomalies().forEach(anomaly -> missing.remove(anomaly.name()));
       }
@@ -87,20 +91,22 @@ final class HistoriesIT {
 
   @Test
   void sharedClient_throughUnreliableProxyAndKills_isStrictlySerializable() throws IOException {
-    assertSharedClientIsStrictlySerializable(node, "kill");
+    assertSharedClientIsStrictlySerializable(node, Fault.KILL);
   }
 
   @Test
   void sharedClient_throughUnreliableProxyAndFailover_isStrictlySerializable() throws IOException {
     List<String> command = ServerProcess.command("-Xmx256m");
-    try (FaultTarget cluster = FaultTarget.cluster(directory.resolve("cluster"), command)) {
-      assertSharedClientIsStrictlySerializable(cluster, Fault.KILL_LEADER.label());
+    try (Cluster cluster =
+        new Cluster(directory.resolve("cluster"), ClusterSetup.varve(command, 3), List.of())) {
+      cluster.start();
+      assertSharedClientIsStrictlySerializable(cluster, Fault.KILL_LEADER);
     }
   }
 
-  private void assertSharedClientIsStrictlySerializable(FaultTarget target, String fault)
+  private void assertSharedClientIsStrictlySerializable(Cluster target, Fault fault)
       throws IOException {
-    List<Integer> ports = target.uris().stream().map(URI::getPort).toList();
+    List<Integer> ports = target.apis().stream().map(api -> api.node().getPort()).toList();
     var faults = EnumSet.allOf(UnreliableProxy.Fault.class);
     try (var proxy = new UnreliableProxy(ports, faults, FAULT_ONE_IN, seed);
         VarveClient client =
@@ -116,34 +122,28 @@ final class HistoriesIT {
     }
   }
 
-  private List<Verdict> run(FaultTarget target, List<String> faults, String isolation)
+  private List<Verdict> run(Cluster target, List<Fault> faults, String isolation)
       throws IOException {
     return run(target, null, faults, 5, TRANSACTIONS, isolation);
   }
 
   private List<Verdict> run(
-      FaultTarget target,
+      Cluster target,
       @Nullable VarveClient shared,
-      List<String> faults,
+      List<Fault> faults,
       int rounds,
       int transactions,
       String isolation)
       throws IOException {
-    Plan plan =
-        new Plan(
-            List.of(Workload.values()),
-            faults,
-            rounds,
-            transactions,
-            Duration.ofSeconds(1),
-            12,
-            200,
-            isolation,
-            "",
-            seed++);
+    Plan plan = new Plan(List.of(Workload.values()), transactions, 12, 200, isolation, seed++);
     List<Verdict> verdicts = new ArrayList<>();
-    for (Path file : HistoryRun.record(plan, target, shared, directory, _ -> {})) {
-      verdicts.add(Verdict.of(file));
+    try (HistoryRun run = new HistoryRun(plan, target.apis(), shared, directory)) {
+      for (Path file :
+          faults.isEmpty()
+              ? run.record(rounds)
+              : run.record(target, faults, rounds, Duration.ofSeconds(1), _ -> {})) {
+        verdicts.add(Verdict.of(file));
+      }
     }
     return verdicts;
   }
