@@ -35,7 +35,9 @@ function threadCounts(comparison) {
 
 /** The workload asked for, or the first that was measured at several numbers of threads. */
 function choose(report, label) {
-  const drawable = report.workloads.filter((comparison) => threadCounts(comparison).length > 1);
+  const drawable = [...new Set(report.summary.map((row) => row.workload))]
+    .map((workload) => ({ workload, rows: report.summary.filter((row) => row.workload === workload) }))
+    .filter((comparison) => threadCounts(comparison).length > 1);
   const chosen = label ? drawable.find((comparison) => comparison.workload === label) : drawable[0];
   if (!chosen) {
     const there = drawable.map((comparison) => comparison.workload).join(", ") || "none";
@@ -49,16 +51,16 @@ function choose(report, label) {
 
 function points(comparison) {
   return comparison.rows.map((row) => ({
-    system: row.system,
+    system: row.contender,
     threads: row.threads,
-    median: row.perSecond.median,
-    min: row.perSecond.min,
-    max: row.perSecond.max,
+    median: row.per_second,
+    min: row.min_per_second,
+    max: row.max_per_second,
   }));
 }
 
 function specification(report, comparison) {
-  const systems = [...new Set(comparison.rows.map((row) => row.system))];
+  const systems = [...new Set(comparison.rows.map((row) => row.contender))];
   const colour = {
     field: "system",
     type: "nominal",
@@ -86,7 +88,7 @@ function specification(report, comparison) {
     title: {
       text: `${comparison.workload}: throughput against threads`,
       subtitle: [
-        `Median of ${comparison.rounds} rounds of ${comparison.seconds} s; bars from least to most`,
+        `Median of ${comparison.rows[0].rounds} rounds of ${Math.round(comparison.rows[0].seconds)} s; bars from least to most`,
         `${machine.cpu}, ${machine.cores} cores; RocksDB ${machine.rocksDb}; ` +
           `commit ${machine.commit.slice(0, 7)}; ${report.date.slice(0, 10)}`,
       ],
@@ -140,8 +142,8 @@ function serverSpecification(csv) {
     .map((row) => ({
       ...row,
       load: `${row.workload}, ${row.threads} thread${row.threads === "1" ? "" : "s"}`,
-      label: `${row.server} ${row.version}`.trim(),
-      rate: Number(row.requests_per_second),
+      label: `${row.contender} ${row.version}`.trim(),
+      rate: Number(row.per_second),
       min: Number(row.min_per_second),
       max: Number(row.max_per_second),
       cpu: Number(row.server_cpu_us),
@@ -152,7 +154,7 @@ function serverSpecification(csv) {
     title: {
       text: `Puts and gets of ${first.value_bytes} bytes, ${Number(first.keys).toLocaleString("en-US")} keys`,
       subtitle: [
-        `Median of ${first.rounds} rounds of ${Number(first.seconds)} s; lines from least to most`,
+        `Median of ${first.rounds} rounds of ${Number(Number(first.seconds).toFixed(1))} s; lines from least to most`,
         `${first.processor}, ${first.cores} cores shared with the Java clients; ${first.time.slice(0, 10)}`,
       ],
       anchor: "start",

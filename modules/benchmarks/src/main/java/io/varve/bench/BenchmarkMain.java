@@ -6,7 +6,6 @@ import io.varve.bench.evm.EvmCommand;
 import io.varve.bench.servers.ClientsCommand;
 import io.varve.bench.servers.ServersCommand;
 import io.varve.bench.servers.YcsbCommand;
-import io.varve.bench.stores.ContenderKind;
 import io.varve.bench.tuning.AdaptiveBatchBenchmark;
 import io.varve.bench.tuning.OverwriteBenchmark;
 import io.varve.bench.tuning.TuningCommand;
@@ -34,17 +33,7 @@ final class BenchmarkMain {
   public static void main(String[] args) {
     System.setProperty("slf4j.internal.verbosity", "ERROR"); // the jar has no logging provider
     CommandLine commands =
-        new CommandLine(new BenchmarkMain())
-            .setCaseInsensitiveEnumValuesAllowed(true)
-            .registerConverter(ContenderKind.class, BenchmarkMain::contender);
+        new CommandLine(new BenchmarkMain()).setCaseInsensitiveEnumValuesAllowed(true);
     System.exit(commands.execute(args));
-  }
-
-  private static ContenderKind contender(String label) {
-    try {
-      return ContenderKind.of(label);
-    } catch (IllegalArgumentException e) {
-      throw new CommandLine.TypeConversionException(e.getMessage());
-    }
   }
 }

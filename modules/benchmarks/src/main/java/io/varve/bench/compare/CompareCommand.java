@@ -1,24 +1,32 @@
 package io.varve.bench.compare;
 
+import io.varve.bench.measure.Benchmark;
 import io.varve.bench.measure.MachineInfo;
-import io.varve.bench.measure.ProcessSuspender;
+import io.varve.bench.measure.Results;
 import io.varve.bench.measure.RunDirectory;
-import io.varve.bench.measure.RunOptions;
+import io.varve.bench.measure.Runner;
 import io.varve.bench.stores.ContenderKind;
+import io.varve.bench.worker.KeyDistribution;
+import io.varve.bench.worker.WorkerProcess;
+import io.varve.bench.worker.WorkerRequest;
+import io.varve.bench.worker.WorkerResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Runs workloads on Varve and on RocksDB, and prints medians and ratios. */
 @CommandLine.Command(
     name = "compare",
-    sortOptions = false,
     description = {
       "Runs workloads on Varve and on RocksDB, in process.",
       "",
@@ -26,8 +34,7 @@ import picocli.CommandLine;
           + " it is not their turn. A first round warms up and does not count. With the default of"
           + " 5 rounds of 5 s each system is measured for 25 s a workload."
     })
-public final class CompareCommand implements Callable<Integer> {
-  @CommandLine.Mixin private RunOptions options;
+public final class CompareCommand extends Benchmark {
 
   @CommandLine.Parameters(
       paramLabel = "workload",
@@ -41,7 +48,7 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "5",
       description =
-          "Seconds of a round. Default: ${DEFAULT-VALUE}. A bulk round fills one new store after"
+          "Seconds of a round. A bulk round fills one new store after"
               + " the other for as long; a round of load is one store, however long it takes.")
   private int seconds;
 
@@ -55,7 +62,7 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--systems",
       split = ",",
       paramLabel = "a,b",
-      description = "varve, optimistic (RocksDB). Default: both.")
+      description = "varve, optimistic (RocksDB). ")
   private List<ContenderKind> systems = List.of(ContenderKind.values());
 
   @CommandLine.Option(
@@ -77,7 +84,7 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--entries",
       paramLabel = "N",
       defaultValue = "" + Workload.LOAD_ENTRIES,
-      description = "Entries of load. Default: ${DEFAULT-VALUE}.")
+      description = "Entries of load.")
   private int entries;
 
   @CommandLine.Option(
@@ -86,99 +93,162 @@ public final class CompareCommand implements Callable<Integer> {
       description = "Write one line per round here as well.")
   private @Nullable Path csv;
 
-  private final ProcessSuspender suspender = ProcessSuspender.takingTurns();
-  private final List<Comparison> comparisons = new ArrayList<>();
+  @CommandLine.Option(
+      names = "--json",
+      paramLabel = "FILE",
+      description = "Write everything that was measured here as well.")
+  private @Nullable Path json;
+
+  @CommandLine.Option(
+      names = "--jvm-options",
+      split = "\\s+",
+      splitSynopsisLabel = " ",
+      paramLabel = "OPTIONS",
+      description = "Options of the workers' JVMs.")
+  private List<String> jvmOptions = List.of("-Xms2g", "-Xmx2g", "-XX:+UseCompactObjectHeaders");
+
+  private final Results results = new Results(ContenderKind.VARVE.label);
+  private final Map<String, Map<String, String>> settings = new LinkedHashMap<>();
   private final List<DurabilityCheck.Result> checks = new ArrayList<>();
+
+  /** A system at one number of threads. The entrants of a system share its worker and its store. */
+  private record Entrant(String name, ContenderKind kind, WorkerProcess worker, int threads)
+      implements Runner.Contender {}
 
   @Override
   public Integer call() throws Exception {
-    validate();
-    options.requireWritableReport();
-    RunOptions.requireWritable(csv);
-    RunDirectory directory = options.runDirectory();
-    MachineInfo machine = MachineInfo.describe(directory);
-    String started = RunOptions.now();
-    for (Workload workload : workloads()) {
-      run(workload, directory);
-      // After each, so that a failure in the last does not take the others with it.
-      write(started, machine);
+    require(
+        seconds > 0
+            && entries > 0
+            && (rounds == null || rounds > 0)
+            && threads.stream().allMatch(count -> count > 0),
+        "--seconds, --entries, --rounds and --threads must be at least 1.");
+    require(
+        earlier == null || Files.isRegularFile(earlier),
+        "--earlier: there is no file " + earlier + ".");
+    List<Workload> workloads = workloads();
+    jvmOptions = jvmOptions.stream().filter(option -> !option.isEmpty()).toList();
+    RunDirectory directory = RunDirectory.in(parent);
+    Map<String, Object> report = new LinkedHashMap<>();
+    report.put("date", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+    report.put("commandLine", String.join(" ", spec.commandLine().getParseResult().originalArgs()));
+    report.put("machine", MachineInfo.describe(directory));
+    report.put("jvmOptions", jvmOptions);
+    write(report); // fails before a long run, rather than after it
+    for (Workload workload : workloads) {
+      if (workload == Workload.DURABILITY) {
+        checkDurability(directory);
+      } else {
+        measure(workload, directory);
+      }
+      write(report); // after each, so that a failure in the last does not take the others with it
     }
+    results.summary().print();
     return checks.stream().allMatch(DurabilityCheck.Result::passed) ? 0 : 1;
   }
 
   /** Read here: where a label is wrong, the parser would only say that nothing matches it. */
   private List<Workload> workloads() {
-    if (labels.isEmpty()) {
-      return List.of(Workload.values());
-    }
     try {
-      return labels.stream().map(Workload::of).toList();
+      return labels.isEmpty()
+          ? List.of(Workload.values())
+          : labels.stream().map(Workload::of).toList();
     } catch (IllegalArgumentException e) {
-      throw options.refuse(e.getMessage());
+      throw refuse(e.getMessage());
     }
   }
 
-  private void validate() {
-    var _ = workloads();
-    options.requirePositive("--seconds", seconds);
-    options.requirePositive("--entries", entries);
-    if (rounds != null) {
-      options.requirePositive("--rounds", rounds);
-    }
-    for (int count : threads) {
-      options.requirePositive("--threads", count);
-    }
-    if (earlier != null && !Files.isRegularFile(earlier)) {
-      throw options.refuse("--earlier: there is no file " + earlier + ".");
-    }
-  }
-
-  private void run(Workload workload, RunDirectory directory)
-      throws IOException, InterruptedException {
-    List<ContenderBuild> competitors = competitors();
-    if (workload == Workload.DURABILITY) {
-      checkDurability(competitors, directory);
-      return;
-    }
-    int counted = rounds == null ? workload.defaultRounds() : rounds;
-    var plan =
-        new WorkloadRun.Plan(competitors, counted, seconds, threads, entries, options.jvmOptions());
-    Comparison comparison = WorkloadRun.run(workload, plan, directory, suspender);
-    comparisons.add(comparison);
-    new CompareTable(System.out).print(comparison);
-  }
-
-  private List<ContenderBuild> competitors() {
+  private List<ContenderBuild> builds() {
     return Stream.concat(
             systems.stream().map(ContenderBuild::ofThisBuild),
             Stream.ofNullable(earlier).map(ContenderBuild::earlier))
         .toList();
   }
 
-  private void checkDurability(List<ContenderBuild> competitors, RunDirectory directory)
-      throws IOException, InterruptedException {
-    System.out.printf("%n%s (killed in the middle of its work)%n", Workload.DURABILITY.label);
-    for (ContenderBuild system : competitors) {
-      int count = Workload.DURABILITY.threads(system.kind()).getFirst();
-      DurabilityCheck.Result result =
-          DurabilityCheck.run(system, count, options.jvmOptions(), directory);
-      checks.add(result);
-      System.out.println("  " + result);
+  private void measure(Workload workload, RunDirectory directory) throws Exception {
+    boolean increments = workload.shape == Workload.Shape.INCREMENTS;
+    Path stores = directory.next();
+    List<WorkerProcess> workers = new ArrayList<>();
+    try {
+      List<Entrant> entrants = new ArrayList<>();
+      for (ContenderBuild build : builds()) {
+        WorkerProcess worker = build.start(jvmOptions);
+        workers.add(worker);
+        var open =
+            new WorkerRequest.Open(
+                build.kind(), stores.resolve("" + workers.size()), workload.durability);
+        settings.put(
+            workload + " " + build.label(),
+            worker.ask(open, WorkerResponse.Opened.class).settings());
+        worker.ask(
+            increments ? new WorkerRequest.Load(0, Workload.KEYS) : new WorkerRequest.Close(),
+            WorkerResponse.Done.class);
+        for (int count :
+            increments && !threads.isEmpty() ? threads : workload.threads(build.kind())) {
+          entrants.add(new Entrant(build.label(), build.kind(), worker, count));
+        }
+      }
+      new Runner<>(entrants, Runner.Order.FIXED, results)
+          .run(
+              workload.warmUpRounds(),
+              rounds == null ? workload.defaultRounds() : rounds,
+              workload.label,
+              (entrant, round) ->
+                  entrant.worker.measure(
+                      request(workload, entrant, round, directory),
+                      entrant.threads,
+                      directory.disk()));
+    } finally {
+      workers.forEach(WorkerProcess::close);
+      RunDirectory.delete(stores);
     }
   }
 
-  private void write(String started, MachineInfo machine) throws IOException {
-    options.write(
-        new CompareReport(
-            started,
-            options.commandLine(),
-            machine,
-            options.jvmOptions(),
-            suspender.works(),
-            comparisons,
-            checks));
+  private WorkerRequest request(
+      Workload workload, Entrant entrant, int round, RunDirectory directory) {
+    return switch (workload.shape) {
+      case INCREMENTS ->
+          new WorkerRequest.Increment(
+              new KeyDistribution(Workload.KEYS, workload == Workload.HOT),
+              entrant.threads,
+              seconds,
+              round + 1L);
+      case BULK ->
+          new WorkerRequest.Bulk(
+              entrant.kind,
+              directory.next(),
+              workload.durability,
+              Workload.BULK_ENTRIES,
+              false,
+              seconds);
+      case LOAD ->
+          new WorkerRequest.Bulk(
+              entrant.kind, directory.next(), workload.durability, entries, true, 0);
+      case DURABILITY -> throw new IllegalArgumentException("a check has no rounds");
+    };
+  }
+
+  private void checkDurability(RunDirectory directory) throws IOException, InterruptedException {
+    System.out.printf("%n%s (killed in the middle of its work)%n", Workload.DURABILITY.label);
+    for (ContenderBuild build : builds()) {
+      int count = Workload.DURABILITY.threads(build.kind()).getFirst();
+      checks.add(DurabilityCheck.run(build, count, jvmOptions, directory));
+      System.out.println("  " + checks.getLast());
+    }
+  }
+
+  private void write(Map<String, Object> report) throws IOException {
+    if (json != null) {
+      report.put("entriesOfLoad", entries);
+      report.put("settings", settings);
+      report.put("summary", results.summary().rows());
+      report.put("rounds", results.eachRound().rows());
+      report.put("durability", checks);
+      JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValue(json, report);
+    }
     if (csv != null) {
-      CompareCsv.write(csv, comparisons);
+      Files.write(csv, new byte[0]);
+      results.eachRound().appendTo(csv);
     }
   }
 }

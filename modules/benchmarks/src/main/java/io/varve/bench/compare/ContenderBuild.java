@@ -1,6 +1,5 @@
 package io.varve.bench.compare;
 
-import io.varve.bench.measure.ProcessSuspender;
 import io.varve.bench.stores.ContenderKind;
 import io.varve.bench.worker.WorkerProcess;
 import io.varve.bench.worker.WorkerRequest;
@@ -25,12 +24,7 @@ record ContenderBuild(String label, ContenderKind kind, String classPath) {
     return new ContenderBuild("varve-earlier", ContenderKind.VARVE, jar.toString());
   }
 
-  WorkerProcess start(List<String> jvmOptions, ProcessSuspender suspender) throws IOException {
-    return WorkerProcess.start(classPath, jvmOptions, suspender);
-  }
-
-  @Override
-  public String toString() {
-    return label;
+  WorkerProcess start(List<String> jvmOptions) throws IOException {
+    return WorkerProcess.start(classPath, jvmOptions);
   }
 }

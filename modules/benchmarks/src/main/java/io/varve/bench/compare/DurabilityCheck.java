@@ -1,7 +1,6 @@
 package io.varve.bench.compare;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.varve.bench.measure.ProcessSuspender;
 import io.varve.bench.measure.RunDirectory;
 import io.varve.bench.worker.AcknowledgedCommits;
 import io.varve.bench.worker.KeyDistribution;
@@ -51,16 +50,17 @@ final class DurabilityCheck {
     Path ledgerFile = directory.next();
     Path store = directory.next();
     var open = new WorkerRequest.Open(system.kind(), store, Durability.SYNC_ON_COMMIT);
-    try (WorkerProcess worker = system.start(jvmOptions, ProcessSuspender.none())) {
+    try (WorkerProcess worker = system.start(jvmOptions)) {
       worker.ask(open, WorkerResponse.Opened.class);
       worker.ask(new WorkerRequest.Load(0, KEYS.keys()), WorkerResponse.Done.class);
       var increment = new WorkerRequest.IncrementUntilKilled(KEYS, threads, ledgerFile);
       worker.ask(increment, WorkerResponse.Done.class);
+      worker.resume();
       Thread.sleep(RUN_MS);
       worker.kill();
     }
     long acknowledged = AcknowledgedCommits.open(ledgerFile, threads).sum();
-    try (WorkerProcess worker = system.start(jvmOptions, ProcessSuspender.none())) {
+    try (WorkerProcess worker = system.start(jvmOptions)) {
       worker.ask(open, WorkerResponse.Opened.class);
       WorkerResponse.Total found =
           worker.ask(new WorkerRequest.Sum(KEYS.keys()), WorkerResponse.Total.class);

@@ -4,7 +4,6 @@ import io.varve.bench.stores.ContenderKind;
 import io.varve.model.api.Durability;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** The work of {@code compare}. */
 enum Workload {
@@ -80,13 +79,7 @@ enum Workload {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "no workload '" + label + "'; there are " + labels() + "."));
-  }
-
-  private static String labels() {
-    return Arrays.stream(values())
-        .map(workload -> workload.label)
-        .collect(Collectors.joining(", "));
+                    "no workload '" + label + "'; there are " + List.of(values()) + "."));
   }
 
   @Override

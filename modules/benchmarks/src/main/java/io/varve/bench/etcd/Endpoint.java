@@ -2,13 +2,14 @@ package io.varve.bench.etcd;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.varve.bench.measure.Runner;
 import io.varve.etcd.api.KVGrpc;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A server that runs on this machine, and a connection to it. */
-final class Endpoint implements AutoCloseable {
+final class Endpoint implements Runner.Contender, AutoCloseable {
   private static final Pattern FORM = Pattern.compile("(\\w+)=([^/]+)/([0-9]+)");
 
   private final String name;
@@ -40,7 +41,8 @@ final class Endpoint implements AutoCloseable {
         .build();
   }
 
-  String name() {
+  @Override
+  public String name() {
     return name;
   }
 

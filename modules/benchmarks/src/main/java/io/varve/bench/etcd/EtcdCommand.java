@@ -1,9 +1,11 @@
 package io.varve.bench.etcd;
 
-import com.google.errorprone.annotations.FormatMethod;
+import io.varve.bench.measure.Figure;
+import io.varve.bench.measure.Results;
+import io.varve.bench.measure.Round;
+import io.varve.bench.measure.Runner;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 
@@ -16,11 +18,6 @@ import picocli.CommandLine;
       "Prints the calls per second at 64 in flight, in alternating rounds."
     })
 public final class EtcdCommand implements Callable<Integer> {
-  private static final double NANOS_PER_SECOND = 1e9;
-
-  @CommandLine.Spec
-  @SuppressWarnings("NullAway.Init") // picocli sets it
-  private CommandLine.Model.CommandSpec spec;
 
   @CommandLine.Option(names = "--workloads", split = ",", defaultValue = "put,txn,range,watch")
   private List<Workload> workloads = List.of();
@@ -38,32 +35,27 @@ public final class EtcdCommand implements Callable<Integer> {
   private List<String> names = List.of();
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws Exception {
     List<Endpoint> servers = names.stream().map(Endpoint::new).toList();
+    Results results = new Results(servers.getFirst().name());
     for (Workload workload : workloads) {
-      for (Endpoint server : servers) {
-        workload.prepare(server);
-        var _ = workload.run(server, Duration.ofSeconds(warmUpSeconds));
-      }
-      for (int round = 0; round < rounds; round++) {
-        for (Endpoint server : round % 2 == 0 ? servers : servers.reversed()) {
-          long cpuNanos = server.cpuNanos();
-          ClosedLoop.Result result = workload.run(server, Duration.ofSeconds(seconds));
-          print(
-              "%-5s %-6s %,10.0f a second, %7.2f us of the server's processor time each",
-              workload,
-              server.name(),
-              result.calls() * NANOS_PER_SECOND / result.nanos(),
-              (server.cpuNanos() - cpuNanos) / 1e3 / result.calls());
-        }
-      }
+      Runner<Endpoint> runner = new Runner<>(servers, Runner.Order.REVERSING, results);
+      runner.eachInTurn(
+          server -> {
+            workload.prepare(server);
+            var _ = workload.run(server, Duration.ofSeconds(warmUpSeconds));
+          });
+      runner.run(0, rounds, workload.name(), (server, _) -> measure(workload, server));
     }
+    results.summary().print();
     servers.forEach(Endpoint::close);
     return 0;
   }
 
-  @FormatMethod
-  private void print(String format, Object... values) {
-    spec.commandLine().getOut().println(String.format(Locale.ROOT, format, values));
+  private Round measure(Workload workload, Endpoint server) throws InterruptedException {
+    long cpuNanos = server.cpuNanos();
+    ClosedLoop.Result result = workload.run(server, Duration.ofSeconds(seconds));
+    return new Round(Workload.IN_FLIGHT, (double) result.calls(), result.nanos() / 1e9)
+        .withCpu(Figure.SERVER_CPU_US, (server.cpuNanos() - cpuNanos) / 1e9);
   }
 }

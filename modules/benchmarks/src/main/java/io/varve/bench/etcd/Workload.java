@@ -19,7 +19,7 @@ enum Workload {
   /** Puts that 1,000 watchers get; it counts their events. */
   WATCH;
 
-  private static final int IN_FLIGHT = 64;
+  static final int IN_FLIGHT = 64;
   private static final int VALUE_BYTES = 256;
   private static final int WATCHERS = 1000;
   private static final int STREAMS = 10;

@@ -1,5 +1,8 @@
 package io.varve.bench.evm;
 
+import io.varve.bench.measure.ProcessTree;
+import io.varve.bench.measure.Programs;
+import io.varve.bench.measure.Runner;
 import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -9,7 +12,7 @@ import java.time.Duration;
 import tools.jackson.databind.JsonNode;
 
 /** A development chain in a process of its own, which ends when this JVM exits. */
-record ChainServer(String name, URI url, Process process) {
+record ChainServer(String name, URI url, Process process) implements Runner.Contender {
   /** The npm project with the other chains. */
   static final Path RIVALS = Path.of("modules/benchmarks/scripts/evm");
 
@@ -21,10 +24,10 @@ record ChainServer(String name, URI url, Process process) {
   /** Starts Varve with its default settings, so each transaction is synced before its response. */
   static ChainServer varve(Path jar, Path directory) throws IOException, InterruptedException {
     int port = FreePorts.find(1).getFirst();
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
     ProcessBuilder builder =
         new ProcessBuilder(
-            java,
+            Programs.java(),
             "-jar",
             jar.toString(),
             "--spring.profiles.active=evm-dev",
@@ -78,6 +81,16 @@ record ChainServer(String name, URI url, Process process) {
         }
       }
     }
+  }
+
+  @Override
+  public void beginTurn() throws IOException {
+    new ProcessTree(process.pid()).resume();
+  }
+
+  @Override
+  public void endTurn() throws IOException {
+    new ProcessTree(process.pid()).suspend();
   }
 
   /** Returns the processor time of all its threads so far. */

@@ -1,5 +1,6 @@
 package io.varve.bench.evm;
 
+import io.varve.bench.measure.Programs;
 import io.varve.evm.Token;
 import io.varve.evm.clients.DevWallet;
 import io.varve.evm.model.Address;
@@ -7,15 +8,12 @@ import io.varve.evm.model.SignedTransaction;
 import io.varve.evm.model.Word;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
@@ -24,10 +22,8 @@ import tools.jackson.databind.JsonNode;
  */
 @Command(
     name = "processor",
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true,
     description = "Measures the processor time of calls and transfers, beside anvil.")
-final class ProcessorTimeCommand implements Callable<Integer> {
+final class ProcessorTimeCommand extends ChainBenchmark {
   private static final Address CONTRACT = Address.of(0x1000);
 
   /** The generator of G2 of BN254, as EIP-197 encodes it. */
@@ -52,8 +48,6 @@ final class ProcessorTimeCommand implements Callable<Integer> {
     TRANSFERS
   }
 
-  @Mixin private AlternatingRounds comparison = new AlternatingRounds();
-
   @Option(
       names = "--workloads",
       split = ",",
@@ -71,26 +65,21 @@ final class ProcessorTimeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    List<ChainServer> chains = comparison.start(List.of("anvil"));
+    start(List.of("anvil"));
     ChainServer varve = chains.getFirst();
     for (Workload workload : workloads) {
       switch (workload) {
         case ARITHMETIC ->
-            measure("Arithmetic", chains, compileLoop(), "%064x%064x".formatted(0, LOOP_TURNS));
+            measure("Arithmetic", compileLoop(), "%064x%064x".formatted(0, LOOP_TURNS));
         case PAIRINGS -> {
-          measure("10 BN254 pairings of 2 pairs", chains, repeat(8), pairs(varve, 2));
-          measure("10 BN254 pairings of 4 pairs", chains, repeat(8), pairs(varve, 4));
+          measure("10 BN254 pairings of 2 pairs", repeat(8), pairs(varve, 2));
+          measure("10 BN254 pairings of 4 pairs", repeat(8), pairs(varve, 4));
         }
         case SUMS -> {
-          measure(
-              "10 BLS sums of 128 points of G1",
-              chains,
-              repeat(0x0c),
-              products(varve, 0x10, 1, 128));
-          measure(
-              "10 BLS sums of 32 points of G2", chains, repeat(0x0e), products(varve, 0x11, 2, 32));
+          measure("10 BLS sums of 128 points of G1", repeat(0x0c), products(varve, 0x10, 1, 128));
+          measure("10 BLS sums of 32 points of G2", repeat(0x0e), products(varve, 0x11, 2, 32));
         }
-        case TRANSFERS -> measureTransfers(chains);
+        case TRANSFERS -> measureTransfers();
       }
     }
     return 0;
@@ -98,11 +87,7 @@ final class ProcessorTimeCommand implements Callable<Integer> {
 
   /** Returns the bytecode of {@code Loop.sol}. */
   private static String compileLoop() throws IOException {
-    Process compiler =
-        new ProcessBuilder("node", ChainServer.RIVALS.resolve("compile.js").toString())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    return new String(compiler.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+    return Programs.run("node", ChainServer.RIVALS.resolve("compile.js").toString());
   }
 
   /** Returns the address with this number, which looks as random as a real address. */
@@ -145,16 +130,16 @@ final class ProcessorTimeCommand implements Callable<Integer> {
     return chain.call("eth_call", call, "latest").asString().substring(2);
   }
 
-  private void measure(String name, List<ChainServer> chains, String code, String input)
-      throws Exception {
+  private void measure(String name, String code, String input) throws Exception {
     Map<String, String> call =
         Map.of("to", CONTRACT.toString(), "data", "0x" + input, "gas", "0xffffff");
     for (ChainServer chain : chains) {
       chain.call("anvil_setCode", CONTRACT.toString(), code);
     }
     JsonNode expected = chains.getLast().call("eth_call", call, "latest");
-    comparison.measure(
+    measure(
         name + ", calls for a second of processor time",
+        1,
         1,
         (chain, calls) -> {
           try (RpcConnection connection = new RpcConnection(chain.url())) {
@@ -171,7 +156,7 @@ final class ProcessorTimeCommand implements Callable<Integer> {
   }
 
   /** Each transfer goes to a new holder, and has a block of its own. */
-  private void measureTransfers(List<ChainServer> chains) throws IOException {
+  private void measureTransfers() throws IOException {
     DevWallet owner = new DevWallet(0);
     Address token = Address.ofCreate(owner.address(), 0);
     List<SignedTransaction> transactions =

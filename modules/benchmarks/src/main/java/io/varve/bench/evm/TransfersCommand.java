@@ -1,5 +1,6 @@
 package io.varve.bench.evm;
 
+import io.varve.bench.measure.CallLoop;
 import io.varve.evm.Token;
 import io.varve.evm.clients.DevWallet;
 import io.varve.evm.model.Address;
@@ -11,14 +12,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -27,17 +23,13 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "transfers",
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true,
     description = "Measures token transfers through JSON-RPC, a block for each.")
-final class TransfersCommand implements Callable<Integer> {
+final class TransfersCommand extends ChainBenchmark {
   private static final int ACCOUNTS = 19;
   private static final int JIT_REQUESTS = 200;
   private static final int RECIPIENTS = 1000;
   private static final long FIRST_RECIPIENT = 0x10000;
   private static final Address TOKEN = Address.ofCreate(new DevWallet(ACCOUNTS).address(), 0);
-
-  @Mixin private AlternatingRounds comparison = new AlternatingRounds();
 
   @Option(
       names = "--rivals",
@@ -67,7 +59,7 @@ final class TransfersCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    List<ChainServer> chains = comparison.start(rivals);
+    start(rivals);
     for (ChainServer chain : chains) {
       wallets.put(chain, distributeTokens(chain));
     }
@@ -76,8 +68,9 @@ final class TransfersCommand implements Callable<Integer> {
       round(varve, wallets.get(varve), JIT_REQUESTS);
     }
     for (int clients : clientCounts) {
-      comparison.measure(
-          "Clients " + clients + ", batch " + batch + ", transfers a second",
+      measure(
+          "transfers, batch " + batch,
+          clients,
           clients * batch,
           (chain, requests) -> round(chain, wallets.get(chain).subList(0, clients), requests));
     }
@@ -98,31 +91,27 @@ final class TransfersCommand implements Callable<Integer> {
   }
 
   private long round(ChainServer chain, List<DevWallet> senders, int requests) throws Exception {
-    List<Callable<Void>> clients = new ArrayList<>();
-    for (DevWallet sender : senders) {
-      List<String> bodies = Stream.generate(() -> nextBody(sender)).limit(requests).toList();
-      clients.add(
-          () -> {
-            try (RpcConnection connection = new RpcConnection(chain.url())) {
-              for (String body : bodies) {
-                connection.post(body);
-              }
-            }
-            return null;
-          });
-    }
+    List<List<String>> bodies =
+        senders.stream()
+            .map(sender -> Stream.generate(() -> nextBody(sender)).limit(requests).toList())
+            .toList();
     long expected = tokens(chain, senders) - (long) senders.size() * requests * batch;
-    long began = System.nanoTime();
-    try (ExecutorService threads = Executors.newFixedThreadPool(clients.size())) {
-      for (Future<Void> client : threads.invokeAll(clients)) {
-        client.get();
-      }
-    }
-    long nanos = System.nanoTime() - began;
+    CallLoop.Result sent =
+        CallLoop.repeat(
+                senders.size(),
+                1,
+                client -> {
+                  try (RpcConnection connection = new RpcConnection(chain.url())) {
+                    for (String body : bodies.get(client)) {
+                      connection.post(body);
+                    }
+                  }
+                })
+            .requireNoErrors();
     if (tokens(chain, senders) != expected) {
       throw new IllegalStateException(chain.name() + " has not applied each transfer once.");
     }
-    return nanos;
+    return (long) (sent.seconds() * 1e9);
   }
 
   private String nextBody(DevWallet sender) {

@@ -33,12 +33,7 @@ public final class DiskWrites {
     if (!Files.exists(statistics)) {
       return Double.NaN;
     }
-    try {
-      new ProcessBuilder("sync").start().waitFor();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted during a sync", e);
-    }
+    Programs.run("sync");
     String[] fields = Files.readString(statistics).strip().split(" +");
     return Double.parseDouble(fields[SECTORS_WRITTEN]) * SECTOR_BYTES;
   }

@@ -4,11 +4,8 @@ import com.sun.management.OperatingSystemMXBean;
 import io.varve.storage.rocksdb.RocksDbLibrary;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.Stream;
 import org.rocksdb.RocksDB;
 
@@ -30,8 +27,7 @@ public record MachineInfo(
     String fileSystem) {
   private static final String UNKNOWN = "unknown";
 
-  public static MachineInfo describe(RunDirectory directory)
-      throws IOException, InterruptedException {
+  public static MachineInfo describe(RunDirectory directory) throws IOException {
     RocksDbLibrary.load();
     var os = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     return new MachineInfo(
@@ -46,7 +42,7 @@ public record MachineInfo(
   }
 
   /** The model of the processor, as far as the system tells. */
-  static String processor() {
+  public static String processor() {
     try (Stream<String> lines = Files.lines(Path.of("/proc/cpuinfo"))) {
       return lines
           .filter(line -> line.startsWith("model name"))
@@ -59,30 +55,16 @@ public record MachineInfo(
   }
 
   /** Of the repository that the jar was built in. */
-  private static String readCommit() throws InterruptedException {
+  private static String readCommit() {
+    String place =
+        Path.of(System.getProperty("java.class.path")).toAbsolutePath().getParent().toString();
     try {
-      String commit = git("rev-parse", "HEAD");
-      return git("status", "--porcelain", "--untracked-files=no").isEmpty()
-          ? commit
-          : commit + "+changes";
+      String changes =
+          Programs.run("git", "-C", place, "status", "--porcelain", "--untracked-files=no");
+      return Programs.run("git", "-C", place, "rev-parse", "HEAD")
+          + (changes.isEmpty() ? "" : "+changes");
     } catch (IOException _) {
       return UNKNOWN;
     }
-  }
-
-  private static String git(String... arguments) throws IOException, InterruptedException {
-    Path jar = Path.of(System.getProperty("java.class.path")).toAbsolutePath();
-    List<String> command = new ArrayList<>(List.of("git"));
-    command.addAll(List.of(arguments));
-    Process git =
-        new ProcessBuilder(command)
-            .directory(jar.getParent().toFile())
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    String output = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (git.waitFor() != 0) {
-      throw new IOException("git failed");
-    }
-    return output.strip();
   }
 }

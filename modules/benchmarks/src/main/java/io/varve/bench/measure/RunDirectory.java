@@ -1,15 +1,15 @@
 package io.varve.bench.measure;
 
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
+import org.apache.commons.io.FileUtils;
+import org.apache.commons.io.file.PathUtils;
 
 /** Where the stores of a run are. Goes with the process, also when that is interrupted. */
 public final class RunDirectory {
+  private static final int DELETE_PASSES = 10;
+
   private final Path path;
   private final DiskWrites disk;
   private int stores;
@@ -48,42 +48,18 @@ public final class RunDirectory {
   }
 
   public static void delete(Path directory) throws IOException {
-    Files.walkFileTree(
-        directory,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            Files.deleteIfExists(file);
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
-            return skipIfGone(e);
-          }
-
-          @Override
-          public FileVisitResult postVisitDirectory(Path directory, IOException e)
-              throws IOException {
-            Files.deleteIfExists(directory);
-            return FileVisitResult.CONTINUE;
-          }
-        });
+    if (Files.exists(directory)) {
+      PathUtils.deleteDirectory(directory);
+    }
   }
 
   private static void deleteQuietly(Path directory) {
-    try {
-      delete(directory);
-    } catch (IOException e) {
-      System.err.println("Could not remove " + directory + ": " + e);
+    // A server that is still stopping creates and deletes files, so one pass can fail.
+    for (int pass = 0; pass < DELETE_PASSES && Files.exists(directory); pass++) {
+      FileUtils.deleteQuietly(directory.toFile());
     }
-  }
-
-  private static FileVisitResult skipIfGone(IOException e) throws IOException {
-    if (e instanceof NoSuchFileException) {
-      return FileVisitResult.CONTINUE;
+    if (Files.exists(directory)) {
+      System.err.println("Could not remove " + directory + ".");
     }
-    throw e;
   }
 }

@@ -1,4 +1,4 @@
-/** What all benchmarks share: options, directories, measurements and report files. */
+/** What all benchmarks share: the runner, its results and tables, and the means of measuring. */
 @NullMarked
 package io.varve.bench.measure;
 

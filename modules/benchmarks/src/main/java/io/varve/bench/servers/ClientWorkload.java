@@ -1,5 +1,6 @@
 package io.varve.bench.servers;
 
+import io.varve.bench.measure.CallLoop;
 import java.sql.SQLException;
 import java.util.Locale;
 import java.util.Map;
@@ -25,8 +26,8 @@ enum ClientWorkload {
     return entries;
   }
 
-  CallLoop.Result run(StoreClient client, int threads, double seconds) {
-    return CallLoop.run(threads, seconds, thread -> call(client, thread));
+  CallLoop.Call callOf(StoreClient client) {
+    return thread -> call(client, thread);
   }
 
   private void call(StoreClient client, int thread) throws SQLException {

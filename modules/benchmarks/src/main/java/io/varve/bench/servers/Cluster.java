@@ -83,8 +83,8 @@ final class Cluster {
   }
 
   private boolean leadsVarve(Node node) throws IOException {
-    send(node, "GET", "/readyz");
-    JsonNode status = JsonMapper.shared().readTree(send(node, "GET", "/v1/cluster"));
+    send(node.port(), "GET", "/readyz");
+    JsonNode status = JsonMapper.shared().readTree(send(node.port(), "GET", "/v1/cluster"));
     int members = status.path("members").size();
     if (members != nodes.size()) {
       throw new IOException(
@@ -94,13 +94,14 @@ final class Cluster {
   }
 
   private static boolean leadsEtcd(Node node) throws IOException {
-    JsonNode status = JsonMapper.shared().readTree(send(node, "POST", "/v3/maintenance/status"));
+    JsonNode status =
+        JsonMapper.shared().readTree(send(node.port(), "POST", "/v3/maintenance/status"));
     return status.requiredAt("/header/member_id").equals(status.path("leader"));
   }
 
   /** Returns the body of the response, and throws if its status is an error. */
-  private static String send(Node node, String method, String path) throws IOException {
-    URI uri = URI.create("http://127.0.0.1:" + node.port() + path);
+  static String send(int port, String method, String path) throws IOException {
+    URI uri = URI.create("http://127.0.0.1:" + port + path);
     var connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
     connection.setRequestMethod(method);
     connection.setReadTimeout(TIMEOUT_MS);

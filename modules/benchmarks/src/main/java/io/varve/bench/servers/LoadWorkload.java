@@ -1,5 +1,6 @@
 package io.varve.bench.servers;
 
+import io.varve.bench.measure.CallLoop;
 import java.util.Locale;
 
 /** The calls that {@link ServersCommand} measures. Each call picks its key at random. */

@@ -1,17 +1,15 @@
 package io.varve.bench.servers;
 
 import io.varve.bench.measure.ProcessTree;
+import io.varve.bench.measure.Programs;
+import io.varve.bench.measure.Runner;
 import io.varve.testing.FreePorts;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -20,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A running server or cluster with new data. It stops when it is closed, or when this process ends.
  */
-final class Server implements AutoCloseable {
+final class Server implements Runner.Contender, AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
@@ -42,12 +40,10 @@ final class Server implements AutoCloseable {
   /** The port that gets the load. In a cluster, {@link #awaitReady} sets it to the leader's. */
   private int port;
 
+  private boolean syncsAfterTurn;
+
   /** Null before {@link #connect}. It is volatile because the shutdown hook closes the client. */
   private volatile @Nullable StoreClient client;
-
-  Server(ServerSpec spec, int nodes, Path directory) throws IOException {
-    this(spec, nodes, directory, UnaryOperator.identity());
-  }
 
   /** Starts a server whose start script is changed by {@code customizer}. */
   Server(ServerSpec spec, int nodes, Path directory, UnaryOperator<String> customizer)
@@ -66,6 +62,11 @@ final class Server implements AutoCloseable {
     this.process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     this.tree = new ProcessTree(process.pid());
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+  }
+
+  @Override
+  public String name() {
+    return spec.name();
   }
 
   ServerSpec spec() {
@@ -102,26 +103,14 @@ final class Server implements AutoCloseable {
         return true;
       }
       switch (spec.kind()) {
-        case VARVE -> probe("/readyz");
-        case ETCD -> probe("/health");
+        case VARVE -> Cluster.send(port, "GET", "/readyz");
+        case ETCD -> Cluster.send(port, "GET", "/health");
         case POSTGRESQL -> JdbcStoreClient.open(port).close();
         case VALKEY -> new Socket("127.0.0.1", port).close();
       }
       return true;
     } catch (IOException | SQLException _) {
       return false;
-    }
-  }
-
-  /** Throws unless a GET of {@code path} succeeds. */
-  private void probe(String path) throws IOException {
-    URI probe = URI.create("http://127.0.0.1:" + port + path);
-    var connection = (HttpURLConnection) probe.toURL().openConnection(Proxy.NO_PROXY);
-    connection.setReadTimeout((int) START_TIMEOUT.toMillis());
-    try {
-      connection.getInputStream().close();
-    } finally {
-      connection.disconnect();
     }
   }
 
@@ -134,33 +123,14 @@ final class Server implements AutoCloseable {
     return Objects.requireNonNull(client, "The server is not connected.");
   }
 
-  /** Loads the server. Throws unless every call succeeds, and a cluster has kept its leader. */
-  LoadResult run(LoadWorkload workload, Entries entries, int threads, double leadIn, double seconds)
-      throws IOException {
-    if (leadIn > 0) {
-      call(workload, entries, threads, leadIn);
-    }
-    double cpuBefore = tree.cpuSeconds();
-    CallLoop.Result calls = call(workload, entries, threads, seconds);
-    var result =
-        new LoadResult(
-            threads, seconds, calls, tree.cpuSeconds() - cpuBefore, tree.residentBytes());
-    // The former leader would forward the requests, and the new leader's code is not warm.
+  /**
+   * Throws if a cluster has another leader, whose code is not warm, and to which calls are
+   * forwarded.
+   */
+  void requireSameLeader() throws IOException {
     if (cluster != null && cluster.leaderPort() != port) {
       throw failure("has changed its leader");
     }
-    return result;
-  }
-
-  private CallLoop.Result call(LoadWorkload workload, Entries entries, int threads, double seconds)
-      throws IOException {
-    CallLoop.Result calls = CallLoop.run(threads, seconds, workload.callOf(client(), entries));
-    if (calls.errors() > 0) {
-      throw failure(
-          "failed %s calls of %s, the first with %s"
-              .formatted(calls.errors(), workload, calls.firstError()));
-    }
-    return calls;
   }
 
   private void disconnect() {
@@ -175,7 +145,7 @@ final class Server implements AutoCloseable {
     }
   }
 
-  private IOException failure(String what) throws IOException {
+  IOException failure(String what) throws IOException {
     List<String> lines = Files.readAllLines(log);
     List<String> last = lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size());
     return new IOException(
@@ -186,10 +156,20 @@ final class Server implements AutoCloseable {
    * Stops all its processes, so that their background work does not slow another server. A cluster
    * keeps running, because it would lose its leader.
    */
-  void suspend() throws IOException, InterruptedException {
+  @Override
+  public void endTurn() throws IOException {
+    requireAlive();
     if (cluster == null) {
-      signal("-STOP");
+      tree.suspend();
     }
+    if (syncsAfterTurn) {
+      Programs.run("sync", "-f", log.toString());
+    }
+  }
+
+  /** Makes each turn end with a write of the dirty pages, which would slow the next server. */
+  void syncAfterEachTurn() {
+    syncsAfterTurn = true;
   }
 
   /** Waits until a cluster has finished the compilations that its warm-up queued. */
@@ -203,19 +183,15 @@ final class Server implements AutoCloseable {
     }
   }
 
-  void resume() throws IOException, InterruptedException {
-    signal("-CONT");
+  @Override
+  public void beginTurn() throws IOException {
+    requireAlive();
+    tree.resume();
   }
 
-  private void signal(String signal) throws IOException, InterruptedException {
+  private void requireAlive() throws IOException {
     if (!process.isAlive()) {
       throw failure("has ended");
-    }
-    List<String> command = new ArrayList<>(List.of("bash", "-c", "kill \"$@\"", "bash", signal));
-    tree.processes().forEach(member -> command.add(Long.toString(member.pid())));
-    // It succeeds if one process got the signal: a child may have ended meanwhile.
-    if (new ProcessBuilder(command).start().waitFor() != 0) {
-      throw failure("did not get the signal " + signal);
     }
   }
 
@@ -227,7 +203,7 @@ final class Server implements AutoCloseable {
       return;
     }
     try {
-      resume();
+      tree.resume();
       disconnect(); // PostgreSQL does not stop while it has connections
       process.destroy();
       process.waitFor(STOP_TIMEOUT);

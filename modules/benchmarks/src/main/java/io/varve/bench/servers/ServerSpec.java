@@ -1,7 +1,6 @@
 package io.varve.bench.servers;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.varve.bench.measure.Programs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -41,10 +40,7 @@ record ServerSpec(String name, ServerKind kind, String command) {
     if (kind.isJava()) {
       return "";
     }
-    Process process = new ProcessBuilder("bash", "-c", command + " --version").start();
-    try (var output = process.getInputStream()) {
-      Matcher version = VERSION.matcher(new String(output.readAllBytes(), UTF_8));
-      return version.find() ? version.group() : "";
-    }
+    Matcher version = VERSION.matcher(Programs.run("bash", "-c", command + " --version"));
+    return version.find() ? version.group() : "";
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.bench.servers;
 
+import io.varve.bench.measure.CallLoop;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
@@ -152,7 +153,9 @@ final class YcsbDriver {
       try {
         call.make(thread);
         return Status.OK;
-      } catch (SQLException e) {
+      } catch (RuntimeException e) {
+        throw e;
+      } catch (Exception e) {
         throw new IllegalStateException(e);
       }
     }

@@ -38,6 +38,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,11 +157,7 @@ public final class VarveContender implements Contender {
 
   @Override
   public void load(int from, int to) {
-    AdaptiveBatchWriter writer = manager.bulkWriter(to - from, null, null, _ -> {});
-    for (int i = from; i < to; i++) {
-      writer.put(Key.wrap(Dataset.key(i)), Value.wrap(Dataset.counter(i), null));
-    }
-    writer.finish();
+    write(to - from, i -> Dataset.key(from + i), i -> Dataset.counter(from + i));
     flush();
     pruneAll();
     store.compaction().compact();
@@ -169,13 +166,17 @@ public final class VarveContender implements Contender {
 
   @Override
   public int increment(int number) {
-    Key key = Key.wrap(Dataset.key(number));
+    return update(Key.wrap(Dataset.key(number)), Dataset::incremented);
+  }
+
+  /** Reads a key and writes it in one transaction, and returns how often that had to start over. */
+  public int update(Key key, UnaryOperator<byte[]> change) {
     Executed<Boolean> done =
         manager.execute(
             TransactionOptions.DEFAULTS,
             view -> {
               Entry entry = Objects.requireNonNull(view.get(key));
-              view.put(key, Value.wrap(Dataset.incremented(entry.value().array()), null));
+              view.put(key, Value.wrap(change.apply(entry.value().array()), null));
               return true;
             });
     return done.attempts() - 1;
@@ -202,9 +203,14 @@ public final class VarveContender implements Contender {
 
   @Override
   public void bulk(int entries, IntFunction<byte[]> keys) {
+    write(entries, keys, Dataset::bulkValue);
+  }
+
+  /** Writes the entries with the numbers 0 to {@code entries - 1} in one bulk load. */
+  public void write(int entries, IntFunction<byte[]> keys, IntFunction<byte[]> values) {
     AdaptiveBatchWriter writer = manager.bulkWriter(entries, null, null, _ -> {});
     for (int i = 0; i < entries; i++) {
-      writer.put(Key.wrap(keys.apply(i)), Value.wrap(Dataset.bulkValue(i), null));
+      writer.put(Key.wrap(keys.apply(i)), Value.wrap(values.apply(i), null));
     }
     writer.finish();
   }

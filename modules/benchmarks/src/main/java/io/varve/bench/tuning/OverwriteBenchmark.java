@@ -1,5 +1,6 @@
 package io.varve.bench.tuning;
 
+import io.varve.bench.measure.Benchmark;
 import io.varve.bench.measure.DiskWrites;
 import io.varve.bench.measure.RunDirectory;
 import io.varve.embedded.Bytes;
@@ -16,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -34,13 +34,11 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "overwrite",
-    sortOptions = false,
-    showDefaultValues = true,
     description = {
       "Overwrites 200,000 keys with values of 600 bytes, in process, with the default retention.",
       "Prints a line for each minute. The disk needs 40 GB of free space."
     })
-public final class OverwriteBenchmark implements Callable<Integer> {
+public final class OverwriteBenchmark extends Benchmark {
   private static final int KEYS = 200_000;
   private static final int VALUE_BYTES = 600;
   private static final int PUTS_PER_COMMIT = 10;
@@ -61,19 +59,13 @@ public final class OverwriteBenchmark implements Callable<Integer> {
   @Option(names = "--rate", defaultValue = "0", description = "Puts a second; 0 for no limit.")
   private int rate;
 
-  @Option(names = "--dir", paramLabel = "DIR", description = "Where the store is made.")
-  private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
-
-  @Option(names = "--help", usageHelp = true, description = "Show this.")
-  private boolean help;
-
   private final LongAdder puts = new LongAdder();
   private final LongAdder refused = new LongAdder();
   private volatile boolean isWriting = true;
 
   @Override
   public Integer call() throws IOException, InterruptedException, ExecutionException {
-    RunDirectory run = RunDirectory.in(directory);
+    RunDirectory run = RunDirectory.in(parent);
     Path path = run.next();
     Options options = Options.defaults().withDurability(Durability.SYNC_ON_INTERVAL);
     try (Varve store = Varve.open(path, options);

@@ -1,22 +1,20 @@
 package io.varve.bench.tuning;
 
+import io.varve.bench.measure.Benchmark;
+import io.varve.bench.measure.Results;
 import io.varve.bench.measure.RunDirectory;
+import io.varve.bench.measure.Runner;
 import io.varve.bench.stores.Dataset;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 
 /** Gives the same work to stores with different settings, in turns. */
 @CommandLine.Command(
     name = "tuning",
-    sortOptions = false,
-    showDefaultValues = true,
-    mixinStandardHelpOptions = true,
     description = "Gives the same work to stores with different settings, in turns.")
-public final class TuningCommand implements Callable<Integer> {
-  @CommandLine.Spec private CommandLine.Model.CommandSpec spec;
+public final class TuningCommand extends Benchmark {
 
   @CommandLine.Parameters(
       arity = "1..*",
@@ -41,7 +39,7 @@ public final class TuningCommand implements Callable<Integer> {
       names = "--operation",
       split = ",",
       defaultValue = "UPDATE",
-      description = "Any of ${COMPLETION-CANDIDATES}. Each gets a table.")
+      description = "Any of ${COMPLETION-CANDIDATES}. ")
   private List<Trial.Operation> operations = List.of();
 
   @CommandLine.Option(names = "--count", description = "Operations in a round.")
@@ -53,31 +51,40 @@ public final class TuningCommand implements Callable<Integer> {
   @CommandLine.Option(names = "--rounds", description = "Rounds that count; one more warms up.")
   private int rounds = 5;
 
-  @CommandLine.Option(names = "--dir", description = "Where the stores are made.")
-  private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
-
   @Override
   public Integer call() throws Exception {
     if (keys < 1 || valueBytes < 1 || rounds < 1 || threads < 1 || count < threads) {
       throw refuse("All numbers must be at least 1, and --count at least --threads.");
     }
-    RunDirectory stores = RunDirectory.in(directory);
+    RunDirectory stores = RunDirectory.in(parent);
     List<TrialSettings> all = variants.stream().map(each -> parse(stores.next(), each)).toList();
     List<Trial> trials = new ArrayList<>();
+    Results results = new Results(variants.getFirst());
     try {
       for (TrialSettings settings : all) {
-        trials.add(new Trial(settings, keys, valueBytes));
+        trials.add(new Trial(nameOf(trials.size()), settings, keys, valueBytes));
         trials.getLast().load();
       }
-      List<String> names = variants.stream().map(each -> "`" + each + "`").toList();
+      long seed = System.nanoTime();
       for (Trial.Operation operation : operations) {
-        System.out.println(Trial.TABLE_HEAD);
-        Trial.compare(names, trials, rounds, operation, count, threads);
+        new Runner<>(trials, Runner.Order.FIXED, results)
+            .run(
+                1,
+                rounds,
+                operation.name(),
+                (trial, round) -> trial.run(operation, count, threads, seed + round));
       }
     } finally {
       trials.forEach(Trial::close);
     }
+    results.summary().print();
     return 0;
+  }
+
+  /** Numbers a repeated variant, with which a run can show its own noise. */
+  private String nameOf(int index) {
+    String variant = variants.get(index);
+    return variants.indexOf(variant) == index ? variant : variant + " #" + (index + 1);
   }
 
   private TrialSettings parse(Path store, String variant) {
@@ -86,9 +93,5 @@ public final class TuningCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw refuse(variant + ": " + e.getMessage());
     }
-  }
-
-  private CommandLine.ParameterException refuse(String why) {
-    return new CommandLine.ParameterException(spec.commandLine(), why);
   }
 }

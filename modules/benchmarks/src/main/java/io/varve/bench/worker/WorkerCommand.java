@@ -1,6 +1,5 @@
 package io.varve.bench.worker;
 
-import io.varve.bench.measure.ReportJson;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -11,6 +10,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import picocli.CommandLine;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A worker: does what its standard input says, one command a line, and responds on its standard
@@ -31,8 +31,8 @@ public final class WorkerCommand implements Callable<Integer> {
     Thread.ofPlatform().name("bench-commands").daemon().start(this::read);
     WorkerRequestHandler duties = new WorkerRequestHandler();
     while (true) {
-      WorkerRequest command = ReportJson.LINES.readValue(lines.take(), WorkerRequest.class);
-      responses.println(ReportJson.LINES.writeValueAsString(perform(duties, command)));
+      WorkerRequest command = JsonMapper.shared().readValue(lines.take(), WorkerRequest.class);
+      responses.println(JsonMapper.shared().writeValueAsString(perform(duties, command)));
       responses.flush();
     }
   }
@@ -40,7 +40,7 @@ public final class WorkerCommand implements Callable<Integer> {
   private static WorkerResponse perform(WorkerRequestHandler duties, WorkerRequest command) {
     try {
       Object result = duties.perform(command);
-      return new WorkerResponse(ReportJson.LINES.valueToTree(result), null);
+      return new WorkerResponse(JsonMapper.shared().valueToTree(result), null);
     } catch (Exception | Error e) {
       e.printStackTrace();
       return new WorkerResponse(null, e.toString());

@@ -1,26 +1,25 @@
 package io.varve.bench.worker;
 
 import io.varve.bench.measure.DiskWrites;
-import io.varve.bench.measure.ProcessSuspender;
-import io.varve.bench.measure.ProcessUsage;
-import io.varve.bench.measure.ReportJson;
-import io.varve.bench.measure.ResourceCost;
-import io.varve.bench.measure.RoundResult;
+import io.varve.bench.measure.Figure;
+import io.varve.bench.measure.ProcessTree;
+import io.varve.bench.measure.Programs;
+import io.varve.bench.measure.Round;
 import io.varve.bench.stores.Dataset;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToLongFunction;
+import java.util.function.DoubleSupplier;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A JVM of its own that does what it is told. While it has nothing to do it can be frozen, so that
- * what its store does in the background costs its own rounds and nobody else's. Used by one thread,
+ * A JVM of its own that does what it is told. While it has nothing to do it is frozen, so that what
+ * its store does in the background costs its own rounds and nobody else's. Used by one thread,
  * which must outlive it.
  */
 public final class WorkerProcess implements AutoCloseable {
@@ -30,22 +29,21 @@ public final class WorkerProcess implements AutoCloseable {
   private static final int CLOSE_SECONDS = 60;
 
   private final Process process;
-  private final ProcessSuspender suspender;
+  private final ProcessTree tree;
   private final BufferedWriter commands;
   private final BufferedReader responses;
 
-  private WorkerProcess(Process process, ProcessSuspender suspender) {
+  private WorkerProcess(Process process) {
     this.process = process;
-    this.suspender = suspender;
+    this.tree = new ProcessTree(process.pid());
     this.commands = process.outputWriter(StandardCharsets.UTF_8);
     this.responses = process.inputReader(StandardCharsets.UTF_8);
   }
 
   /** Starts a JVM with these options on the class path of any build. */
-  public static WorkerProcess start(
-      String classPath, List<String> jvmOptions, ProcessSuspender suspender) throws IOException {
+  public static WorkerProcess start(String classPath, List<String> jvmOptions) throws IOException {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(Programs.java());
     command.add("--enable-native-access=ALL-UNNAMED");
     command.add("-Dslf4j.internal.verbosity=ERROR");
     command.addAll(jvmOptions);
@@ -54,63 +52,50 @@ public final class WorkerProcess implements AutoCloseable {
     Process process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
-    return new WorkerProcess(process, suspender);
+    return new WorkerProcess(process);
   }
 
   /** Continues the process, has it do {@code command}, and freezes it. */
   public <T> T ask(WorkerRequest command, Class<T> response) throws IOException {
-    suspender.thaw(process.pid());
-    commands.write(ReportJson.LINES.writeValueAsString(command));
+    tree.resume();
+    commands.write(JsonMapper.shared().writeValueAsString(command));
     commands.newLine();
     commands.flush();
     String line = responses.readLine();
     if (line == null) {
       throw new IllegalStateException("a worker ended in the middle of " + command);
     }
-    suspender.freeze(process.pid());
-    WorkerResponse given = ReportJson.LINES.readValue(line, WorkerResponse.class);
+    tree.suspend();
+    WorkerResponse given = JsonMapper.shared().readValue(line, WorkerResponse.class);
     JsonNode result = given.result();
     if (result == null) {
       throw new IllegalStateException("a worker failed at " + command + ": " + given.error());
     }
-    return ReportJson.LINES.treeToValue(result, response);
+    return JsonMapper.shared().treeToValue(result, response);
   }
 
-  /** Runs a round in the worker and adds its {@link ResourceCost}. */
-  public RoundResult run(WorkerRequest.Increment command, DiskWrites disk) throws IOException {
+  /** Continues the process, which then works until it is killed. */
+  public void resume() throws IOException {
+    tree.resume();
+  }
+
+  /** Runs a round of increments, or a bulk round, whose costs include opening and closing. */
+  public Round measure(WorkerRequest command, int threads, DiskWrites disk) throws IOException {
+    boolean isBulk = command instanceof WorkerRequest.Bulk;
     // Transactions run on their own threads. The main thread only checks the store's contents after
     // the round, which can take as much processor time as the round itself.
-    return run(
-        command,
-        disk,
-        Dataset.KEY_BYTES + Dataset.COUNTER_VALUE_BYTES,
-        usage -> usage.cpuNanos() - usage.mainThreadNanos());
-  }
-
-  /**
-   * Runs a round in the worker and adds its {@link ResourceCost}, which includes opening and
-   * closing.
-   */
-  public RoundResult run(WorkerRequest.Bulk command, DiskWrites disk) throws IOException {
-    return run(command, disk, Dataset.KEY_BYTES + Dataset.BULK_VALUE_BYTES, ProcessUsage::cpuNanos);
-  }
-
-  private RoundResult run(
-      WorkerRequest command, DiskWrites disk, int entryBytes, ToLongFunction<ProcessUsage> cpuNanos)
-      throws IOException {
+    DoubleSupplier cpuSeconds =
+        () -> tree.ownCpuSeconds() - (isBulk ? 0 : tree.mainThreadSeconds());
+    int entryBytes =
+        Dataset.KEY_BYTES + (isBulk ? Dataset.BULK_VALUE_BYTES : Dataset.COUNTER_VALUE_BYTES);
     double writtenBefore = disk.syncedBytes();
-    ProcessUsage before = ProcessUsage.of(process.toHandle());
-    RoundResult round = ask(command, RoundResult.class);
-    ProcessUsage after = ProcessUsage.of(process.toHandle());
-    if (before == null || after == null) {
-      return round;
-    }
-    return round.withCost(
-        new ResourceCost(
-            round.commits(),
-            round.commits() * entryBytes,
-            (cpuNanos.applyAsLong(after) - cpuNanos.applyAsLong(before)) / 1e9,
-            disk.syncedBytes() - writtenBefore));
+    double cpuBefore = cpuSeconds.getAsDouble();
+    Round round = ask(command, WorkerResponse.Measured.class).toRound(threads);
+    return round
+        .withCpu(Figure.CPU_US, cpuSeconds.getAsDouble() - cpuBefore)
+        .with(
+            Figure.WRITTEN_PER_BYTE,
+            (disk.syncedBytes() - writtenBefore) / round.operations() / entryBytes);
   }
 
   /** Ends the process as a power button would: nothing in it gets to run any more. */
@@ -122,16 +107,14 @@ public final class WorkerProcess implements AutoCloseable {
   /** Ends the process by ending its input. Stores that are still open are not closed. */
   @Override
   public void close() {
-    suspender.thaw(process.pid());
     try {
+      tree.resume();
       commands.close();
-    } catch (IOException _) {
-      // It has ended already, and what it was asked has failed.
-    }
-    try {
       if (!process.waitFor(CLOSE_SECONDS, TimeUnit.SECONDS)) {
         kill();
       }
+    } catch (IOException _) {
+      process.destroyForcibly(); // it has ended already, or cannot be continued
     } catch (InterruptedException _) {
       process.destroyForcibly();
       Thread.currentThread().interrupt();

@@ -2,7 +2,6 @@ package io.varve.bench.worker;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.varve.bench.measure.RoundResult;
 import io.varve.bench.stores.ContenderKind;
 import io.varve.model.api.Durability;
 import java.nio.file.Path;
@@ -31,7 +30,7 @@ public sealed interface WorkerRequest {
 
   /**
    * Runs a round of increments and counts afterwards what the store holds. The response is {@link
-   * RoundResult}.
+   * WorkerResponse.Measured}.
    */
   record Increment(KeyDistribution keys, int threads, int seconds, long seed)
       implements WorkerRequest {}
@@ -45,7 +44,7 @@ public sealed interface WorkerRequest {
 
   /**
    * Writes entries into a new store, and again into the next one until so many seconds are over.
-   * The stores are closed and removed. The response is {@link RoundResult}.
+   * The stores are closed and removed. The response is {@link WorkerResponse.Measured}.
    *
    * @param load whether the keys are in no order and compaction is waited for
    */

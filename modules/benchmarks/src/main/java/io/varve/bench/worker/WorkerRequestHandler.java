@@ -1,7 +1,8 @@
 package io.varve.bench.worker;
 
-import io.varve.bench.measure.BulkLoadTime;
-import io.varve.bench.measure.RoundResult;
+import io.varve.bench.measure.CallLoop;
+import io.varve.bench.measure.Figure;
+import io.varve.bench.measure.Round;
 import io.varve.bench.measure.RunDirectory;
 import io.varve.bench.stores.Contender;
 import io.varve.bench.stores.ContenderKind;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -62,18 +64,43 @@ final class WorkerRequestHandler {
   }
 
   /** A benchmark of a store that loses increments, or makes them up, is none. */
-  private RoundResult increment(WorkerRequest.Increment command) throws Exception {
+  private WorkerResponse.Measured increment(WorkerRequest.Increment command) throws Exception {
     Contender store = open();
-    IncrementWorkload.Result result =
-        IncrementWorkload.run(
-            store, command.keys(), command.threads(), command.seconds(), command.seed());
-    acknowledged += result.committed();
+    // Each thread creates its own generator, so that no two generators share a cache line.
+    SplittableRandom[] randoms = new SplittableRandom[command.threads()];
+    LongAdder startedOver = new LongAdder();
+    Round round =
+        CallLoop.run(
+                command.threads(),
+                command.seconds(),
+                thread -> {
+                  if (randoms[thread] == null) {
+                    randoms[thread] = new SplittableRandom(command.seed() * 1000 + thread);
+                  }
+                  int conflicts = store.increment(command.keys().next(randoms[thread]));
+                  if (conflicts > 0) {
+                    startedOver.add(conflicts);
+                  }
+                })
+            .requireNoErrors()
+            .toRound();
+    acknowledged += (long) round.operations();
     long sum = store.sum(command.keys().keys());
     if (sum != acknowledged) {
       throw new IllegalStateException(
           "the store holds " + sum + " increments of " + acknowledged + " that it acknowledged");
     }
-    return result.round();
+    double seconds = round.get(Figure.SECONDS);
+    return new WorkerResponse.Measured(
+        seconds,
+        round.get(Figure.PER_SECOND),
+        startedOver.sum() / seconds,
+        null,
+        new WorkerResponse.Latency(
+            round.get(Figure.P50_US),
+            round.get(Figure.P99_US),
+            round.get(Figure.P999_US),
+            round.get(Figure.MAX_US)));
   }
 
   private void incrementUntilKilled(WorkerRequest.IncrementUntilKilled command) throws IOException {
@@ -99,26 +126,26 @@ final class WorkerRequestHandler {
     }
   }
 
-  private static RoundResult bulk(WorkerRequest.Bulk command) throws Exception {
-    BulkLoadTime total = BulkLoadTime.ZERO;
-    do {
-      total = total.plus(bulkOnce(command));
-      RunDirectory.delete(command.directory());
-    } while (total.flushedNanos() < command.seconds() * 1_000_000_000L);
-    return RoundResult.ofBulk(total.stores() * command.entries(), total);
-  }
-
-  private static BulkLoadTime bulkOnce(WorkerRequest.Bulk command) throws Exception {
+  private static WorkerResponse.Measured bulk(WorkerRequest.Bulk command) throws Exception {
     IntFunction<byte[]> keys = command.load() ? Dataset::key : Dataset::orderedKey;
-    try (Contender store = open(command.kind(), command.directory(), command.durability())) {
-      long started = System.nanoTime();
-      store.bulk(command.entries(), keys);
-      long acknowledged = System.nanoTime();
-      store.flush();
-      if (command.load()) {
-        store.settle();
+    double entries = 0;
+    double acknowledgedSeconds = 0;
+    double flushedSeconds = 0;
+    do {
+      try (Contender store = open(command.kind(), command.directory(), command.durability())) {
+        long started = System.nanoTime();
+        store.bulk(command.entries(), keys);
+        acknowledgedSeconds += (System.nanoTime() - started) / 1e9;
+        store.flush();
+        if (command.load()) {
+          store.settle();
+        }
+        flushedSeconds += (System.nanoTime() - started) / 1e9;
       }
-      return new BulkLoadTime(1, acknowledged - started, System.nanoTime() - started);
-    }
+      entries += command.entries();
+      RunDirectory.delete(command.directory());
+    } while (flushedSeconds < command.seconds());
+    return new WorkerResponse.Measured(
+        flushedSeconds, entries / acknowledgedSeconds, null, entries / flushedSeconds, null);
   }
 }

@@ -2,6 +2,7 @@ package io.varve.bench.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.bench.measure.CallLoop;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,7 +36,7 @@ final class LoadWorkloadTest {
   private void assertThatGetRefuses(String value) {
     store.put(key, value);
     CallLoop.Result result = callOnce(LoadWorkload.GET);
-    assertThat(result.rate()).isZero();
+    assertThat(result.calls()).isZero();
     assertThat(result.errors()).isEqualTo(THREADS);
     assertThat(result.firstError()).hasMessageContaining("wrong value for " + key);
   }

@@ -2,6 +2,7 @@ package io.varve.bench.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.bench.measure.CallLoop;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +32,7 @@ final class YcsbTest {
     "E, 0, 500, 9500",
     "F, 10000, 5000, 0"
   })
-  void workload_hasItsMix(YcsbWorkload workload, int gets, int puts, int scans)
-      throws SQLException {
+  void workload_hasItsMix(YcsbWorkload workload, int gets, int puts, int scans) throws Exception {
     driver.load();
 
     for (int i = 0; i < CALLS; i++) {

@@ -1,8 +1,7 @@
-package io.varve.bench.servers;
+package io.varve.bench.measure;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -17,58 +16,53 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /** Repeats a call on platform threads, each of which waits for a result before its next call. */
-final class CallLoop {
-  private static final int SIGNIFICANT_DIGITS = 2;
+public final class CallLoop {
+
+  private static final int SIGNIFICANT_DIGITS = 3;
   private static final OperatingSystemMXBean SYSTEM =
       ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
   private final Call call;
   private final LongSupplier nanoTime;
   private final LongAdder errors = new LongAdder();
-  private final AtomicReference<@Nullable Exception> firstError = new AtomicReference<>();
+  private final AtomicReference<@Nullable Throwable> firstError = new AtomicReference<>();
 
   /** One call of a workload. */
-  interface Call {
-    void make(int thread) throws SQLException;
+  public interface Call {
+    void make(int thread) throws Exception;
   }
 
   /**
    * The result of one run.
    *
-   * @param calls the number of successful calls
-   * @param rate successful calls per second
    * @param latencies the nanoseconds from the due time of each successful call to its result
-   * @param clientSeconds the processor time of this process
+   * @param cpuSeconds the processor time of this process
    * @param errors the number of calls that threw
    */
-  record Result(
-      long calls,
-      double rate,
+  public record Result(
+      int threads,
+      double seconds,
       Histogram latencies,
-      double clientSeconds,
+      double cpuSeconds,
       long errors,
-      @Nullable Exception firstError) {
-    double p99Millis() {
-      return latencies.getValueAtPercentile(99) / 1e6;
+      @Nullable Throwable firstError) {
+
+    /** Returns the number of successful calls. */
+    public long calls() {
+      return latencies.getTotalCount();
     }
 
-    @Nullable Double clientMicros() {
-      return microsPerCall(clientSeconds);
+    public Round toRound() {
+      return new Round(threads, calls(), seconds).withLatencies(latencies);
     }
 
-    /** Prints the errors, if there are any, and returns this result. */
-    Result printErrors(ServerSpec server, String workload) {
+    /** Returns this result, or throws if a call has failed. */
+    public Result requireNoErrors() {
       if (errors > 0) {
-        System.out.printf(
-            "%s: %s calls of %s failed, the first with %s%n",
-            server.name(), errors, workload, firstError);
+        throw new IllegalStateException(
+            errors + " calls failed, the first with " + firstError, firstError);
       }
       return this;
-    }
-
-    /** Divides a time by the number of successful calls. Returns null if no call succeeded. */
-    @Nullable Double microsPerCall(double seconds) {
-      return calls == 0 ? null : seconds * 1e6 / calls;
     }
   }
 
@@ -78,15 +72,29 @@ final class CallLoop {
   }
 
   /** Makes calls for {@code seconds}, and at least one call on each thread. */
-  static Result run(int threads, double seconds, Call call) {
+  public static Result run(int threads, double seconds, Call call) {
     CallLoop loop = new CallLoop(call, System::nanoTime);
     long deadline = System.nanoTime() + (long) (seconds * 1e9);
     return loop.measure(
         threads,
         (durations, thread) -> {
+          long now = System.nanoTime();
           do {
-            loop.callWhenDue(thread, System.nanoTime(), durations);
-          } while (System.nanoTime() - deadline < 0);
+            now = loop.call(thread, now, durations);
+          } while (now - deadline < 0);
+        });
+  }
+
+  /** Makes {@code count} calls on each thread. */
+  public static Result repeat(int threads, int count, Call call) {
+    CallLoop loop = new CallLoop(call, System::nanoTime);
+    return loop.measure(
+        threads,
+        (durations, thread) -> {
+          long now = System.nanoTime();
+          for (int i = 0; i < count; i++) {
+            now = loop.call(thread, now, durations);
+          }
         });
   }
 
@@ -94,7 +102,8 @@ final class CallLoop {
    * Makes all calls that are due in {@code seconds} at {@code rate} calls per second. A latency
    * counts from the due time, so a stall also shows in the calls that waited for a free thread.
    */
-  static Result runAtRate(int threads, double seconds, int rate, LongSupplier nanoTime, Call call) {
+  public static Result runAtRate(
+      int threads, double seconds, int rate, LongSupplier nanoTime, Call call) {
     CallLoop loop = new CallLoop(call, nanoTime);
     AtomicLong next = new AtomicLong();
     long started = nanoTime.getAsLong();
@@ -102,15 +111,24 @@ final class CallLoop {
         threads,
         (durations, thread) -> {
           for (long i = next.getAndIncrement(); i < seconds * rate; i = next.getAndIncrement()) {
-            loop.callWhenDue(thread, started + (long) (i * 1e9 / rate), durations);
+            long dueNanos = started + (long) (i * 1e9 / rate);
+            while (dueNanos - nanoTime.getAsLong() > 0) {
+              LockSupport.parkNanos(dueNanos - nanoTime.getAsLong());
+            }
+            loop.call(thread, dueNanos, durations);
           }
         });
+  }
+
+  /** Returns the processor time of this process so far. */
+  public static double cpuSeconds() {
+    return SYSTEM.getProcessCpuTime() / 1e9;
   }
 
   private Result measure(int threads, ObjIntConsumer<Histogram> work) {
     List<Histogram> durations =
         Stream.generate(() -> new Histogram(SIGNIFICANT_DIGITS)).limit(threads).toList();
-    long cpuBefore = SYSTEM.getProcessCpuTime();
+    double cpuBefore = cpuSeconds();
     long started = nanoTime.getAsLong();
     try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
       for (int i = 0; i < threads; i++) {
@@ -118,29 +136,24 @@ final class CallLoop {
         pool.execute(() -> work.accept(durations.get(thread), thread));
       }
     }
-    double elapsedSeconds = (nanoTime.getAsLong() - started) / 1e9;
-    double clientSeconds = (SYSTEM.getProcessCpuTime() - cpuBefore) / 1e9;
+    double seconds = (nanoTime.getAsLong() - started) / 1e9;
+    double cpuSeconds = cpuSeconds() - cpuBefore;
     Histogram all = new Histogram(SIGNIFICANT_DIGITS);
     durations.forEach(all::add);
-    return new Result(
-        all.getTotalCount(),
-        all.getTotalCount() / elapsedSeconds,
-        all,
-        clientSeconds,
-        errors.sum(),
-        firstError.get());
+    return new Result(threads, seconds, all, cpuSeconds, errors.sum(), firstError.get());
   }
 
-  private void callWhenDue(int thread, long dueNanos, Histogram durations) {
-    while (dueNanos - nanoTime.getAsLong() > 0) {
-      LockSupport.parkNanos(dueNanos - nanoTime.getAsLong());
-    }
+  /** Makes a call that was due at {@code dueNanos}, and returns the time of its end. */
+  private long call(int thread, long dueNanos, Histogram durations) {
     try {
       call.make(thread);
-      durations.recordValue(nanoTime.getAsLong() - dueNanos);
-    } catch (SQLException | RuntimeException e) {
+      long ended = nanoTime.getAsLong();
+      durations.recordValue(ended - dueNanos);
+      return ended;
+    } catch (Exception | Error e) {
       errors.increment();
       firstError.compareAndSet(null, e);
+      return nanoTime.getAsLong();
     }
   }
 }
