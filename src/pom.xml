@@ -97,6 +97,11 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+      <version>2.2.2</version>
+    </dependency>
     <!-- Traces, when an endpoint is set. Without Spring Boot's starter: it would also export metrics. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>

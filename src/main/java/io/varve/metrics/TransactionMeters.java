@@ -1,5 +1,6 @@
 package io.varve.metrics;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -16,6 +17,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.PackedHistogram;
+import org.HdrHistogram.Recorder;
 
 /**
  * Counts and times transactions and the phases of their commits. Thread-safe.
@@ -23,6 +27,11 @@ import java.util.concurrent.atomic.LongAdder;
  * <p>Every transaction is counted; {@link TimingSampler} selects those that are timed.
  */
 public final class TransactionMeters implements TransactionListener {
+  private static final long MIN_NANOS = TimeUnit.MICROSECONDS.toNanos(1);
+
+  /** A longer duration counts as this duration in the percentiles. */
+  private static final long MAX_NANOS = TimeUnit.HOURS.toNanos(1);
+
   private final LongAdder begun = new LongAdder();
   private final Map<TransactionOutcome, LongAdder> completed = adders(TransactionOutcome.class);
   private final Map<ConflictKind, LongAdder> conflicts = adders(ConflictKind.class);
@@ -31,7 +40,12 @@ public final class TransactionMeters implements TransactionListener {
   private final Timer duration;
 
   /** A second histogram of the durations, for percentiles without Prometheus. */
-  private final DurationHistogram durations = new DurationHistogram(HistogramBounds.ofRequests());
+  private final Recorder durations = new Recorder(MIN_NANOS, MAX_NANOS, TransactionCounts.DIGITS);
+
+  /** The durations since the start. Packed, because the readings of a minute each keep a copy. */
+  @GuardedBy("this")
+  private final Histogram allDurations =
+      new PackedHistogram(MIN_NANOS, MAX_NANOS, TransactionCounts.DIGITS);
 
   private final DistributionSummary operations;
   private final Map<CommitPhase, Timer> phases = new EnumMap<>(CommitPhase.class);
@@ -107,7 +121,7 @@ public final class TransactionMeters implements TransactionListener {
     }
     if (end.isTimed()) {
       duration.record(end.nanos(), TimeUnit.NANOSECONDS);
-      durations.add(end.nanos());
+      durations.recordValue(Math.clamp(end.nanos(), 0, MAX_NANOS));
       operations.record(end.operations());
       record(end.phases());
     }
@@ -132,9 +146,10 @@ public final class TransactionMeters implements TransactionListener {
     return sampler;
   }
 
-  TransactionCounts counts() {
+  synchronized TransactionCounts counts() {
+    allDurations.add(durations.getIntervalHistogram());
     Map<TransactionOutcome, Long> byOutcome = new EnumMap<>(TransactionOutcome.class);
     completed.forEach((outcome, count) -> byOutcome.put(outcome, count.sum()));
-    return new TransactionCounts(byOutcome, durations.read());
+    return new TransactionCounts(byOutcome, allDurations.copy());
   }
 }

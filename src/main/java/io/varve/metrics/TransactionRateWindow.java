@@ -79,8 +79,8 @@ public final class TransactionRateWindow {
         counts.all() / seconds,
         counts.of(TransactionOutcome.COMMITTED) / seconds,
         counts.successRatio(),
-        counts.durations().quantile(0.5),
-        counts.durations().quantile(0.9),
-        counts.durations().quantile(0.99));
+        counts.percentile(50),
+        counts.percentile(90),
+        counts.percentile(99));
   }
 }

@@ -178,15 +178,32 @@ final class TransactionMetersTest {
   @Test
   void percentiles_matchKnownData() {
     for (int ms = 1; ms <= 100; ms++) {
-      try (Transaction transaction = manager.begin(TransactionOptions.DEFAULTS)) {
-        takes(Duration.ofMillis(ms));
-        var _ = transaction.commit();
-      }
+      commitAfter(Duration.ofMillis(ms));
     }
     TransactionRates rates = recent.rates();
     assertThat(rates.p50()).isEqualTo(Duration.ofMillis(50));
     assertThat(rates.p90()).isEqualTo(Duration.ofMillis(90));
     assertThat(rates.p99()).isEqualTo(Duration.ofMillis(99));
+  }
+
+  private void commitAfter(Duration duration) {
+    try (Transaction transaction =
+        manager.begin(TransactionOptions.DEFAULTS.with(duration.multipliedBy(2)))) {
+      takes(duration);
+      var _ = transaction.commit();
+    }
+  }
+
+  @Test
+  void percentiles_coverOnlyTheLastMinute_withTwoDigits() {
+    commitAfter(Duration.ofHours(2));
+    assertThat(recent.rates().p50()).isEqualTo(Duration.ofHours(1));
+    recent.tick();
+    takes(Duration.ofMinutes(1));
+    recent.tick();
+    assertThat(recent.rates().p50()).isNull();
+    commitAfter(Duration.ofNanos(123_456));
+    assertThat(recent.rates().p99()).isEqualTo(Duration.ofNanos(120_000));
   }
 
   @Test
