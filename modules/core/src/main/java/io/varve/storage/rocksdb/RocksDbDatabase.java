@@ -180,11 +180,6 @@ record RocksDbDatabase(
     return Double.parseDouble(stats.getOrDefault(name, "0"));
   }
 
-  /** The ids of the column families that a write batch may name. */
-  Map<ColumnFamily, Integer> familyIds() {
-    return Map.of(ColumnFamily.META, family(ColumnFamily.META).getID());
-  }
-
   private static byte[] diskName(ColumnFamily family) {
     return family.diskName().getBytes(StandardCharsets.UTF_8);
   }

@@ -68,7 +68,6 @@ public final class RocksDbStorageService implements StorageService {
   private final AtomicBoolean isDamageMarked = new AtomicBoolean();
   private final RocksDbDatabase database;
   private final RocksDB db;
-  private final WriteBatchEncoder encoder;
   private final WriteOptions synced;
   private final RocksDbPointReads pointReads;
   private final CompactionTuner tuner;
@@ -245,7 +244,6 @@ public final class RocksDbStorageService implements StorageService {
     this.db = database.db();
     this.pointReads = new RocksDbPointReads(db, options, pointRead);
     this.tuner = new CompactionTuner(database, options, directory::freeBytes);
-    this.encoder = new WriteBatchEncoder(database.familyIds());
   }
 
   @Override
@@ -254,8 +252,16 @@ public final class RocksDbStorageService implements StorageService {
         "write",
         () -> {
           if (!batch.isEmpty()) {
-            try (var encoded = new WriteBatch(encoder.encode(batch))) {
-              db.write(synced, encoded);
+            try (var rows = new WriteBatch()) {
+              for (StorageBatch.Mutation mutation : batch.mutations()) {
+                byte[] value = mutation.value();
+                if (value == null) {
+                  rows.delete(database.family(mutation.family()), mutation.key());
+                } else {
+                  rows.put(database.family(mutation.family()), mutation.key(), value);
+                }
+              }
+              db.write(synced, rows);
             }
             manifest.noteLength();
           }
