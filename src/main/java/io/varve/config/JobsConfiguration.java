@@ -1,28 +1,23 @@
 package io.varve.config;
 
 import io.varve.backpressure.WriteAdmission;
-import io.varve.backpressure.WriteMonitorStats;
 import io.varve.checkpoint.StoreCopy;
 import io.varve.config.settings.LogProperties;
 import io.varve.config.settings.StoreProperties;
-import io.varve.jobs.CompactJob;
 import io.varve.jobs.ExpiryJob;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.FlushSignal;
 import io.varve.jobs.JobListener;
-import io.varve.jobs.JobRunner;
 import io.varve.jobs.LeaseSweep;
+import io.varve.jobs.MaintenanceJobs;
 import io.varve.jobs.PruneJob;
-import io.varve.jobs.PruneThenCompactTask;
-import io.varve.jobs.SpaceReclaimer;
 import io.varve.jobs.WriteMonitor;
-import io.varve.mvcc.flush.FlushResult;
-import io.varve.mvcc.gc.PruneResult;
 import io.varve.schedules.JobIntervals;
 import io.varve.schedules.JobSchedules;
 import io.varve.security.AccessList;
 import io.varve.store.StoreManager;
 import io.varve.web.data.write.StoredResponse;
+import java.nio.file.Path;
 import java.util.List;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -50,11 +45,6 @@ final class JobsConfiguration {
         WriteMonitor.INTERVAL);
   }
 
-  @Bean
-  JobRunner<FlushResult> flushRunner(FlushJob job, JobListener listener) {
-    return new JobRunner<>(job, System::nanoTime, listener);
-  }
-
   /** Logs the retention at the start, after the disk size has determined its default limit. */
   @Bean
   InitializingBean retentionLog(StoreManager storeManager, WriteMonitor monitor, PruneJob job) {
@@ -65,76 +55,41 @@ final class JobsConfiguration {
   }
 
   @Bean
-  JobRunner<PruneResult> pruneRunner(PruneJob job, JobListener listener) {
-    return new JobRunner<>(job, System::nanoTime, listener);
-  }
-
-  @Bean
-  JobRunner<Long> compactRunner(StoreManager storeManager, JobListener listener) {
-    return new JobRunner<>(new CompactJob(storeManager::store), System::nanoTime, listener);
-  }
-
-  @Bean
   ExpiryJob expiryJob(StoreManager storeManager) {
     return new ExpiryJob(storeManager, StoredResponse::isOfKey);
   }
 
   @Bean
-  JobRunner<Integer> expireRunner(ExpiryJob job, JobListener listener) {
-    return new JobRunner<>(job, System::nanoTime, listener);
-  }
-
-  @Bean
-  WriteMonitor writeMonitor(
-      StoreManager storeManager,
+  MaintenanceJobs maintenanceJobs(
+      StoreManager stores,
+      FlushJob flush,
+      PruneJob prune,
+      ExpiryJob expiry,
       WriteAdmission admission,
       StoreProperties store,
       LogProperties log,
-      SpaceReclaimer spaceReclaimer,
-      AccessList access) {
-    admission.shares().useGrants(access::writableRanges);
-    return new WriteMonitor(
-        storeManager,
-        admission,
-        store.toRules(),
+      @Qualifier(JobSchedules.PRUNE_SCHEDULER) ThreadPoolTaskScheduler prunes,
+      JobListener listener) {
+    List<Path> directories =
         StoreCopy.at(store.dataDir()) == null
             ? List.of(store.dataDir(), log.directory(store.dataDir()))
-            : List.of(store.dataDir()), // a copy has no directory for its log
-        spaceReclaimer,
-        System::nanoTime);
-  }
-
-  @Bean
-  SpaceReclaimer spaceReclaimer(
-      JobRunner<FlushResult> flush,
-      JobRunner<PruneResult> prune,
-      PruneJob pruneJob,
-      JobRunner<Long> compact,
-      @Qualifier(JobSchedules.PRUNE_SCHEDULER) ThreadPoolTaskScheduler prunes) {
-    return new SpaceReclaimer(prunes, CompactJob.THREAD, flush, prune, pruneJob, compact);
-  }
-
-  @Bean
-  PruneThenCompactTask pruneThenCompactTask(
-      StoreManager storeManager,
-      WriteMonitor monitor,
-      PruneJob pruneJob,
-      JobRunner<PruneResult> prune,
-      JobRunner<Long> compact,
-      @Qualifier(JobSchedules.PRUNE_SCHEDULER) ThreadPoolTaskScheduler prunes) {
-    return new PruneThenCompactTask(
-        () -> storeManager.latest().store(),
-        monitor::spareBytes,
-        pruneJob,
+            : List.of(store.dataDir()); // a copy has no directory for its log
+    return MaintenanceJobs.of(
+        stores,
+        flush,
         prune,
-        compact,
+        expiry,
+        reclaimer ->
+            new WriteMonitor(
+                stores, admission, store.toRules(), directories, reclaimer, System::nanoTime),
         prunes,
-        CompactJob.THREAD);
+        listener);
   }
 
   @Bean
-  JobRunner<WriteMonitorStats> monitorRunner(WriteMonitor monitor, JobListener listener) {
-    return new JobRunner<>(monitor, System::nanoTime, listener);
+  WriteMonitor writeMonitor(MaintenanceJobs jobs, WriteAdmission admission, AccessList access) {
+    admission.shares().useGrants(access::writableRanges);
+    return jobs.writeMonitor();
   }
 
   @Bean(name = JobSchedules.FLUSH_SCHEDULER, defaultCandidate = false)
@@ -171,9 +126,9 @@ final class JobsConfiguration {
   @Bean
   ApplicationRunner flushWakeUp(
       FlushSignal signal,
-      JobRunner<FlushResult> runner,
+      MaintenanceJobs jobs,
       @Qualifier(JobSchedules.FLUSH_SCHEDULER) ThreadPoolTaskScheduler scheduler) {
-    return _ -> signal.connect(scheduler, runner);
+    return _ -> signal.connect(scheduler, jobs.flush());
   }
 
   /**

@@ -1,10 +1,7 @@
 package io.varve.schedules;
 
-import io.varve.backpressure.WriteMonitorStats;
-import io.varve.jobs.JobRunner;
 import io.varve.jobs.LeaseSweep;
-import io.varve.jobs.PruneThenCompactTask;
-import io.varve.mvcc.flush.FlushResult;
+import io.varve.jobs.MaintenanceJobs;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** Runs the jobs at their intervals. Each job has its own scheduler, so no job delays another. */
@@ -23,22 +20,11 @@ public final class JobSchedules {
   private static final String EXPIRE_INTERVAL = "#{@jobIntervals.expire().toString()}";
   private static final String MONITOR_INTERVAL = "#{@jobIntervals.monitor().toString()}";
 
-  private final JobRunner<FlushResult> flush;
-  private final PruneThenCompactTask prune;
-  private final JobRunner<Integer> expire;
-  private final JobRunner<WriteMonitorStats> monitor;
+  private final MaintenanceJobs jobs;
   private final LeaseSweep leases;
 
-  public JobSchedules(
-      JobRunner<FlushResult> flush,
-      PruneThenCompactTask prune,
-      JobRunner<Integer> expire,
-      JobRunner<WriteMonitorStats> monitor,
-      LeaseSweep leases) {
-    this.flush = flush;
-    this.prune = prune;
-    this.expire = expire;
-    this.monitor = monitor;
+  public JobSchedules(MaintenanceJobs jobs, LeaseSweep leases) {
+    this.jobs = jobs;
     this.leases = leases;
   }
 
@@ -47,7 +33,7 @@ public final class JobSchedules {
       fixedDelayString = FLUSH_INTERVAL,
       scheduler = FLUSH_SCHEDULER)
   void flush() {
-    flush.runIfDue();
+    jobs.flush().runIfDue();
   }
 
   @Scheduled(
@@ -55,7 +41,7 @@ public final class JobSchedules {
       fixedDelayString = PRUNE_INTERVAL,
       scheduler = PRUNE_SCHEDULER)
   void prune() {
-    prune.run();
+    jobs.scheduledPrune().run();
   }
 
   @Scheduled(
@@ -63,7 +49,7 @@ public final class JobSchedules {
       fixedDelayString = EXPIRE_INTERVAL,
       scheduler = EXPIRE_SCHEDULER)
   void expire() {
-    expire.runIfDue();
+    jobs.expire().runIfDue();
   }
 
   @Scheduled(
@@ -71,7 +57,7 @@ public final class JobSchedules {
       fixedDelayString = MONITOR_INTERVAL,
       scheduler = MONITOR_SCHEDULER)
   void monitor() {
-    monitor.runIfDue();
+    jobs.monitor().runIfDue();
   }
 
   @Scheduled(fixedDelay = LeaseSweep.INTERVAL_MS, scheduler = LEASE_SCHEDULER)

@@ -2,8 +2,7 @@ package io.varve.aging;
 
 import io.varve.VarveApplication;
 import io.varve.clock.StoreClock;
-import io.varve.jobs.JobRunner;
-import io.varve.jobs.PruneThenCompactTask;
+import io.varve.jobs.MaintenanceJobs;
 import io.varve.mvcc.MvccStore;
 import io.varve.store.StoreManager;
 import io.varve.testing.FreePorts;
@@ -69,9 +68,9 @@ final class AgingServer implements AutoCloseable {
 
   /** Runs the jobs that would have run in the skipped time, once each. Their timers are real. */
   void runJobs() {
-    context.getBean("expireRunner", JobRunner.class).runNext();
-    context.getBean("flushRunner", JobRunner.class).runIfDue();
-    context.getBean(PruneThenCompactTask.class).run();
+    context.getBean(MaintenanceJobs.class).expire().runNext();
+    context.getBean(MaintenanceJobs.class).flush().runIfDue();
+    context.getBean(MaintenanceJobs.class).scheduledPrune().run();
   }
 
   ConfigurableApplicationContext beans() {

@@ -4,6 +4,7 @@ import static io.varve.web.Api.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.jobs.JobRunner;
+import io.varve.jobs.MaintenanceJobs;
 import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.gc.PruneResult;
 import io.varve.web.Api.Problem;
@@ -34,9 +35,9 @@ final class ProblemIT {
   private Api api = new Api(0);
 
   @Autowired
-  ProblemIT(JobRunner<FlushResult> flush, JobRunner<PruneResult> prune) {
-    this.flush = flush;
-    this.prune = prune;
+  ProblemIT(MaintenanceJobs jobs) {
+    this.flush = jobs.flush();
+    this.prune = jobs.prune();
   }
 
   @BeforeEach

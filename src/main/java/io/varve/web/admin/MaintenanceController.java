@@ -5,8 +5,8 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.jobs.CompactJob;
-import io.varve.jobs.JobRunner;
 import io.varve.jobs.JobTotals;
+import io.varve.jobs.MaintenanceJobs;
 import io.varve.jobs.PruneJob;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -15,8 +15,6 @@ import io.varve.model.api.ErrorCode;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.ownership.OwnedRange;
-import io.varve.mvcc.flush.FlushResult;
-import io.varve.mvcc.gc.PruneResult;
 import io.varve.store.StoreManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.FieldValidation;
@@ -40,25 +38,19 @@ import org.springframework.web.bind.annotation.RestController;
 @Requires(Requires.Permission.OPERATE)
 @Tag(name = "Admin", description = "Maintenance, statistics and limits.")
 final class MaintenanceController {
-  private final JobRunner<FlushResult> flush;
-  private final JobRunner<PruneResult> prune;
-  private final JobRunner<Long> compact;
+  private final MaintenanceJobs jobs;
   private final PruneJob pruneJob;
   private final StoreManager stores;
   private final List<OwnedRange> owned;
   private final WorkPools pools;
 
   MaintenanceController(
-      JobRunner<FlushResult> flush,
-      JobRunner<PruneResult> prune,
-      JobRunner<Long> compact,
+      MaintenanceJobs jobs,
       PruneJob pruneJob,
       StoreManager stores,
       ObjectProvider<OwnedRange> owned,
       WorkPools pools) {
-    this.flush = flush;
-    this.prune = prune;
-    this.compact = compact;
+    this.jobs = jobs;
     this.pruneJob = pruneJob;
     this.stores = stores;
     this.owned = owned.stream().toList();
@@ -71,7 +63,7 @@ final class MaintenanceController {
   @ServedBy(ServedBy.Node.LOCAL)
   @PostMapping(path = "/v1/admin/flush", produces = MediaType.APPLICATION_JSON_VALUE)
   JobJson.Flush flush() {
-    return JobJson.Flush.of(JobTotals.of(pools.job(flush::runNow)));
+    return JobJson.Flush.of(JobTotals.of(pools.job(jobs.flush()::runNow)));
   }
 
   @Operation(
@@ -114,10 +106,11 @@ final class MaintenanceController {
         JobTotals.of(
             pools.job(
                 () ->
-                    prune.runNow(
-                        () ->
-                            pruneJob.runOnce(
-                                rule, keys == null ? KeyRange.ALL : keys.range(), dryRun)))));
+                    jobs.prune()
+                        .runNow(
+                            () ->
+                                pruneJob.runOnce(
+                                    rule, keys == null ? KeyRange.ALL : keys.range(), dryRun)))));
   }
 
   /**
@@ -135,7 +128,7 @@ final class MaintenanceController {
   @PostMapping(path = "/v1/admin/compact", produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.ACCEPTED)
   JobJson.Started compact() {
-    compact.start(CompactJob.THREAD);
+    jobs.compact().start(CompactJob.THREAD);
     return JobJson.Started.RUNNING;
   }
 

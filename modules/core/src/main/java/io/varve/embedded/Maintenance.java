@@ -2,16 +2,12 @@ package io.varve.embedded;
 
 import io.varve.backpressure.WriteAdmission;
 import io.varve.backpressure.WriteRules;
-import io.varve.jobs.CompactJob;
 import io.varve.jobs.ExpiryJob;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.FlushSignal;
-import io.varve.jobs.Job;
 import io.varve.jobs.JobListener;
-import io.varve.jobs.JobRunner;
+import io.varve.jobs.MaintenanceJobs;
 import io.varve.jobs.PruneJob;
-import io.varve.jobs.PruneThenCompactTask;
-import io.varve.jobs.SpaceReclaimer;
 import io.varve.jobs.WriteMonitor;
 import io.varve.store.StoreManager;
 import java.nio.file.Path;
@@ -50,36 +46,26 @@ final class Maintenance {
       FlushSignal signal,
       Path directory,
       Options options) {
-    var pruneJob = new PruneJob(stores::store, PruneJob.BUDGET);
-    // However little there is to flush, because prune sees only what is flushed.
-    var flush = runner(new FlushJob(stores::store, 0));
-    var prune = runner(pruneJob);
-    var compact = runner(new CompactJob(stores::store));
-    var monitor =
-        new WriteMonitor(
+    WriteRules rules = WriteRules.of(DISK_RESERVE_BYTES, options.maxStoreBytes);
+    MaintenanceJobs jobs =
+        MaintenanceJobs.of(
             stores,
-            admission,
-            WriteRules.of(DISK_RESERVE_BYTES, options.maxStoreBytes),
-            List.of(directory),
-            new SpaceReclaimer(prunes, CompactJob.THREAD, flush, prune, pruneJob, compact),
-            System::nanoTime);
-    var pruneThenCompact =
-        new PruneThenCompactTask(
-            () -> stores.latest().store(),
-            monitor::spareBytes,
-            pruneJob,
-            prune,
-            compact,
+            // However little there is to flush, because prune sees only what is flushed.
+            new FlushJob(stores::store, 0),
+            new PruneJob(stores::store, PruneJob.BUDGET),
+            new ExpiryJob(stores, null),
+            reclaimer ->
+                new WriteMonitor(
+                    stores, admission, rules, List.of(directory), reclaimer, System::nanoTime),
             prunes,
-            CompactJob.THREAD);
-    var monitorRunner = runner(monitor);
+            listener);
+    jobs.monitor().runIfDue();
 
-    monitorRunner.runIfDue();
-    signal.connect(flushes, flush);
-    repeat(flushes, options.maintenanceInterval, flush::runIfDue);
-    repeat(prunes, options.maintenanceInterval, pruneThenCompact);
-    repeat(expiries, ExpiryJob.INTERVAL, runner(new ExpiryJob(stores, null))::runIfDue);
-    repeat(monitors, WriteMonitor.INTERVAL, monitorRunner::runIfDue);
+    signal.connect(flushes, jobs.flush());
+    repeat(flushes, options.maintenanceInterval, jobs.flush()::runIfDue);
+    repeat(prunes, options.maintenanceInterval, jobs.scheduledPrune());
+    repeat(expiries, ExpiryJob.INTERVAL, jobs.expire()::runIfDue);
+    repeat(monitors, WriteMonitor.INTERVAL, jobs.monitor()::runIfDue);
   }
 
   /**
@@ -88,10 +74,6 @@ final class Maintenance {
    */
   void stop() {
     List.of(monitors, expiries, prunes, flushes).forEach(ScheduledExecutorService::shutdown);
-  }
-
-  private <R> JobRunner<R> runner(Job<R> job) {
-    return new JobRunner<>(job, System::nanoTime, listener);
   }
 
   private static ScheduledExecutorService scheduler(String name) {
