@@ -408,8 +408,10 @@ final class ArchitectureTest {
           Map.entry("etcd.node", Set.of("model", "cluster", "etcd.model", "etcd.store")),
           Map.entry("etcd.api", Set.of()),
           Map.entry("etcd.model", Set.of("etcd.api")),
-          Map.entry("etcd.kv", Set.of("etcd.api", "etcd.model", "etcd.store", "etcd.node")),
-          Map.entry("etcd.watch", Set.of("etcd.api", "etcd.model", "etcd.store", "etcd.node")),
+          Map.entry(
+              "etcd.kv", Set.of("model", "etcd.api", "etcd.model", "etcd.store", "etcd.node")),
+          Map.entry(
+              "etcd.watch", Set.of("model", "etcd.api", "etcd.model", "etcd.store", "etcd.node")),
           Map.entry(
               "etcd.server",
               Set.of("etcd.api", "etcd.model", "etcd.store", "etcd.node", "etcd.kv", "etcd.watch")),

@@ -11,7 +11,6 @@ import io.varve.etcd.store.RowLayout;
 import io.varve.model.KeyRange;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
-import io.varve.model.capacity.CallerShare;
 import io.varve.security.AuthenticationMode;
 import io.varve.security.ClientCertificate;
 import io.varve.security.Identity;
@@ -167,11 +166,6 @@ public final class EtcdAccess {
     @Override
     public boolean hasKeptRights() {
       return caller.identity().hasKeptRights();
-    }
-
-    @Override
-    public boolean mayAdd(long own, long used, long limit) {
-      return CallerShare.allows(id().isEmpty(), used, limit, () -> own);
     }
 
     @Override

@@ -133,11 +133,11 @@ public final class Bulkhead {
   private void awaitInQueue(Semaphore from, String callerId, long waitNanos)
       throws InterruptedException {
     if (!waiting.tryAdd(callerId)) {
-      throw rejection(waiting.used() + 1);
+      throw rejection(waiting() + 1);
     }
     try {
       if (!from.tryAcquire(waitNanos, TimeUnit.NANOSECONDS)) {
-        throw rejection(waiting.used());
+        throw rejection(waiting());
       }
     } finally {
       waiting.remove(callerId);
@@ -163,6 +163,6 @@ public final class Bulkhead {
 
   /** Calls that wait now. */
   int waiting() {
-    return waiting.used();
+    return (int) waiting.used();
   }
 }

@@ -2,12 +2,10 @@ package io.varve.web.reports;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.LimitErrors;
-import io.varve.model.capacity.CallerShare;
+import io.varve.model.capacity.CallerQuota;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 
@@ -24,17 +22,12 @@ final class ReportTable {
   static final int MAX_PER_CALLER = 1_000;
 
   private final LongSupplier nanoTime;
-  private final long maxBytes;
+  private final CallerQuota reports = new CallerQuota(Long.MAX_VALUE, MAX_PER_CALLER);
+  private final CallerQuota bytes;
 
   /** Oldest first. */
   @GuardedBy("this")
   private final SequencedMap<Instance, Row> rows = new LinkedHashMap<>();
-
-  @GuardedBy("this")
-  private final Map<String, Usage> byCaller = new HashMap<>();
-
-  @GuardedBy("this")
-  private long bytes;
 
   /**
    * A node that was not called for a round may have been a follower meanwhile, and begins to
@@ -48,15 +41,13 @@ final class ReportTable {
 
   private record Instance(String callerId, String name) {}
 
-  private record Usage(int reports, long bytes) {}
-
   record Row(String author, ReportJson report, long receivedNanos) {}
 
   record Listing(List<Row> rows, boolean isComplete, long nowNanos) {}
 
   ReportTable(LongSupplier nanoTime, long maxBytes) {
     this.nanoTime = nanoTime;
-    this.maxBytes = maxBytes;
+    this.bytes = new CallerQuota(maxBytes);
     this.calledNanos = nanoTime.getAsLong() - ROUND.toNanos();
   }
 
@@ -68,21 +59,20 @@ final class ReportTable {
     long now = advance();
     var instance = new Instance(callerId, report.instance());
     Row old = rows.get(instance);
-    Usage own = byCaller.getOrDefault(callerId, new Usage(0, 0));
     boolean grows = old == null || report.heapBytes() > old.report.heapBytes();
-    if ((old == null && own.reports >= MAX_PER_CALLER)
-        || (grows && !CallerShare.allows(callerId.isEmpty(), bytes, maxBytes, own::bytes))) {
+    if ((old == null && !reports.hasRoomFor(callerId)) || (grows && !bytes.hasRoomFor(callerId))) {
       throw LimitErrors.tooManyRequests(
           "This caller has reports of "
-              + own.reports
+              + reports.usedBy(callerId)
               + " instances, and there is no room for more. Keep the name of an instance while it"
               + " runs.",
-          own.reports,
+          reports.usedBy(callerId),
           TIME_TO_LIVE.toMillis());
     }
     remove(instance);
     rows.put(instance, new Row(author, report, now));
-    count(callerId, 1, report.heapBytes());
+    reports.add(callerId);
+    bytes.add(callerId, report.heapBytes());
   }
 
   synchronized Listing list() {
@@ -110,19 +100,8 @@ final class ReportTable {
   private void remove(Instance instance) {
     Row row = rows.remove(instance);
     if (row != null) {
-      count(instance.callerId, -1, -row.report.heapBytes());
+      reports.remove(instance.callerId);
+      bytes.add(instance.callerId, -row.report.heapBytes());
     }
-  }
-
-  @GuardedBy("this")
-  private void count(String callerId, int reports, long addedBytes) {
-    bytes += addedBytes;
-    byCaller.merge(
-        callerId,
-        new Usage(reports, addedBytes),
-        (old, added) ->
-            old.reports + added.reports == 0
-                ? null
-                : new Usage(old.reports + added.reports, old.bytes + added.bytes));
   }
 }

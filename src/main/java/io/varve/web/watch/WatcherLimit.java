@@ -1,13 +1,10 @@
 package io.varve.web.watch;
 
 import io.varve.model.LimitErrors;
-import io.varve.model.capacity.CallerShare;
+import io.varve.model.capacity.CallerQuota;
 import io.varve.model.capacity.TableUsage;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -18,8 +15,7 @@ public final class WatcherLimit implements TableUsage.Source {
 
   private final WatchSettings settings;
   private final LongSupplier nanoTime;
-  private final AtomicInteger all = new AtomicInteger();
-  private final Map<String, Integer> byCaller = new ConcurrentHashMap<>();
+  private final CallerQuota watchers;
 
   /** The time at which the reads so far will have been paid for at the configured rate. */
   private final AtomicLong nextFreeNanos;
@@ -27,6 +23,7 @@ public final class WatcherLimit implements TableUsage.Source {
   public WatcherLimit(WatchSettings settings, LongSupplier nanoTime) {
     this.settings = settings;
     this.nanoTime = nanoTime;
+    this.watchers = new CallerQuota(settings.maxWatchers(), settings.maxWatchersPerCaller());
     this.nextFreeNanos = new AtomicLong(nanoTime.getAsLong());
   }
 
@@ -38,35 +35,22 @@ public final class WatcherLimit implements TableUsage.Source {
 
   /** Acquires a permit for a caller. Throws TOO_MANY_REQUESTS. */
   Permit acquire(String callerId) {
-    int before = all.getAndIncrement();
-    if (before >= settings.maxWatchers()) {
-      all.decrementAndGet();
-      throw tooMany("There are", settings.maxWatchers());
+    if (!watchers.tryAdd(callerId)) {
+      throw watchers.used() >= settings.maxWatchers()
+          ? tooMany("There are", settings.maxWatchers())
+          : tooMany("This caller has", watchers.usedBy(callerId));
     }
-    int own = byCaller.merge(callerId, 1, Integer::sum);
-    Permit permit =
-        () -> {
-          byCaller.computeIfPresent(callerId, (_, count) -> count == 1 ? null : count - 1);
-          all.decrementAndGet();
-        };
-    if (own > settings.maxWatchersPerCaller()) {
-      permit.close();
-      throw tooMany("This caller has", settings.maxWatchersPerCaller());
-    }
-    if (!CallerShare.allows(callerId.isEmpty(), before, settings.maxWatchers(), () -> own - 1)) {
-      permit.close();
-      throw tooMany("This caller has", own - 1);
-    }
-    return permit;
+    return () -> watchers.remove(callerId);
   }
 
   @Override
   public List<TableUsage> tables() {
     return List.of(
-        new TableUsage("watchers", all.get(), settings.maxWatchers(), "varve.watch.max-watchers"));
+        new TableUsage(
+            "watchers", watchers.used(), settings.maxWatchers(), "varve.watch.max-watchers"));
   }
 
-  private static RuntimeException tooMany(String subject, int limit) {
+  private static RuntimeException tooMany(String subject, long limit) {
     return LimitErrors.tooManyRequests(
         subject + " " + limit + " watchers, which is the limit. Close one or try again later.",
         limit,

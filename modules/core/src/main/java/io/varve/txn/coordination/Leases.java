@@ -6,13 +6,13 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreId;
 import io.varve.model.capacity.CallerQuota;
+import io.varve.model.capacity.DeadlineTable;
+import io.varve.model.capacity.DeadlineTable.Deadline;
 import io.varve.mvcc.schema.CoordinationTable;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,22 +38,16 @@ final class Leases {
   private static final Duration SHORT = Duration.ofMinutes(1);
 
   private final String storeId;
-  private final CallerQuota quota;
-  private final LongSupplier nanoTime;
-  private final long originNanos;
-  private final Map<Key, Held> byRow = new HashMap<>();
+  private final DeadlineTable<Key> deadlines;
+  private final Map<Key, Lease> byRow = new HashMap<>();
   private final Map<String, Set<Key>> byRequest = new HashMap<>();
-  private final NavigableSet<Held> byDeadline =
-      new TreeSet<>(Comparator.comparingLong(Held::deadlineNanos).thenComparing(Held::row));
 
   /** A lease with its deadline. */
-  record Held(Key row, Lease lease, long deadlineNanos) {}
+  record Held(Key row, Lease lease, Deadline<Key> deadline) {}
 
   Leases(StoreId storeId, CallerQuota quota, LongSupplier nanoTime) {
     this.storeId = storeId.text();
-    this.quota = quota;
-    this.nanoTime = nanoTime;
-    this.originNanos = nanoTime.getAsLong();
+    this.deadlines = new DeadlineTable<>(quota, nanoTime);
   }
 
   /** Takes over the stored leases. Those from before a restore have expired. */
@@ -89,8 +83,11 @@ final class Leases {
 
   /** Returns the lease of a row, or null if there is none or it has expired. */
   synchronized @Nullable Held find(Key row) {
-    Held held = byRow.get(row);
-    return held != null && left(held).isPositive() ? held : null;
+    Lease lease = byRow.get(row);
+    Deadline<Key> deadline = deadlines.get(row);
+    return lease != null && deadline != null && deadlines.left(deadline).isPositive()
+        ? new Held(row, lease, deadline)
+        : null;
   }
 
   /** Returns the unexpired lease of a row if the lease has this token, and otherwise null. */
@@ -107,16 +104,12 @@ final class Leases {
         .toList();
   }
 
-  synchronized List<Key> expired(int limit) {
-    return byDeadline.stream()
-        .takeWhile(held -> !left(held).isPositive())
-        .limit(limit)
-        .map(Held::row)
-        .toList();
+  List<Key> expired(int limit) {
+    return deadlines.overdue(limit);
   }
 
   Duration left(Held held) {
-    return Duration.ofNanos(held.deadlineNanos - nowNanos());
+    return deadlines.left(held.deadline);
   }
 
   /**
@@ -124,7 +117,7 @@ final class Leases {
    * place of the request.
    */
   int roomFor(LeaseRequest waiting, int wanted) {
-    return 1 + quota.roomFor(waiting.callerId(), wanted - 1);
+    return 1 + deadlines.quota().roomFor(waiting.callerId(), wanted - 1);
   }
 
   /** Grants a lease, and returns its token. An unexpired lease of the row keeps its token. */
@@ -170,13 +163,10 @@ final class Leases {
    */
   synchronized boolean tryRestart(Key row, long token, @Nullable Duration duration) {
     Held held = find(row, token);
-    if (held == null
-        || held.lease.duration().compareTo(SHORT) > 0
-        || (duration != null && !duration.equals(held.lease.duration()))) {
-      return false;
-    }
-    start(row, held.lease, held.lease.duration());
-    return true;
+    return held != null
+        && held.lease.duration().compareTo(SHORT) <= 0
+        && (duration == null || duration.equals(held.lease.duration()))
+        && deadlines.renew(row).isPositive();
   }
 
   void end(Draft draft, Key row) {
@@ -191,24 +181,17 @@ final class Leases {
 
   private synchronized void start(Key row, Lease lease, Duration left) {
     forget(row);
-    Held held = new Held(row, lease, nowNanos() + left.toNanos());
-    byRow.put(row, held);
-    byDeadline.add(held);
+    byRow.put(row, lease);
+    deadlines.start(row, lease.callerId(), lease.duration(), left);
     byRequest.computeIfAbsent(lease.requestId(), _ -> new TreeSet<>()).add(row);
-    quota.add(lease.callerId());
   }
 
   private synchronized void forget(Key row) {
-    Held held = byRow.remove(row);
-    if (held != null) {
-      byDeadline.remove(held);
+    Lease lease = byRow.remove(row);
+    if (lease != null) {
+      deadlines.remove(row);
       byRequest.computeIfPresent(
-          held.lease.requestId(), (_, rows) -> rows.remove(row) && rows.isEmpty() ? null : rows);
-      quota.remove(held.lease.callerId());
+          lease.requestId(), (_, rows) -> rows.remove(row) && rows.isEmpty() ? null : rows);
     }
-  }
-
-  private long nowNanos() {
-    return nanoTime.getAsLong() - originNanos;
   }
 }

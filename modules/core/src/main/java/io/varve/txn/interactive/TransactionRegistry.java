@@ -10,6 +10,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
 import io.varve.model.api.Durability;
 import io.varve.model.api.StoreException;
+import io.varve.model.capacity.CallerQuota;
 import io.varve.model.capacity.CallerShare;
 import io.varve.model.capacity.IdempotencyAccount;
 import io.varve.model.capacity.TableUsage;
@@ -34,6 +35,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -89,7 +91,7 @@ public final class TransactionRegistry {
   private final RandomGenerator random;
   private final InstantSource clock;
   private final EndedTransactions ended;
-  private final PerOwnerLimit ownerLimit;
+  private final CallerQuota places;
   private final KeyTurns turns;
   private final Map<TransactionRef, OpenTransaction> open = new ConcurrentHashMap<>();
 
@@ -113,8 +115,10 @@ public final class TransactionRegistry {
     this.random = random;
     this.clock = clock;
     this.ended = new EndedTransactions(settings.maxEnded(), settings.keep(), clock);
-    this.ownerLimit = new PerOwnerLimit(settings.maxPerOwner());
-    this.turns = new KeyTurns(transactions.limits().maxActive(), TURN_HOLD);
+    int maxActive = transactions.limits().maxActive();
+    this.places =
+        new CallerQuota(maxActive, Objects.requireNonNullElse(settings.maxPerOwner(), maxActive));
+    this.turns = new KeyTurns(maxActive, TURN_HOLD);
   }
 
   /**
@@ -197,14 +201,12 @@ public final class TransactionRegistry {
           "timeout", "The timeout must be above 0 and at most " + settings.maxTimeout() + ".");
     }
     requireHeap(owner);
-    requireShare(owner);
     boolean needsSlot =
         options.isolation() != Isolation.READ_ONLY && admitOutcome(owner, isNumbered);
     String id = HexFormat.of().toHexDigits(random.nextLong());
     id += HexFormat.of().toHexDigits(random.nextLong());
     TransactionOptions identified = options.withId(id);
-    Transaction transaction =
-        ownerLimit.acquire(owner, () -> transactions.begin(identified, point));
+    Transaction transaction = beginInShare(owner, () -> transactions.begin(identified, point));
     Instant expiresAt = clock.instant().plus(options.timeout());
     TransactionRef ref = new TransactionRef(owner, id);
     OpenTransaction begun = new OpenTransaction(ref, transaction, expiresAt, turn);
@@ -222,11 +224,8 @@ public final class TransactionRegistry {
   private boolean admitOutcome(String owner, boolean isNumbered) {
     IdempotencyTable table = store.idempotency();
     IdempotencyAccount requests = table.requestsOf(owner);
-    // The owner's share counts their open transactions too, which matters only near the limit.
-    long promised =
-        owner.isEmpty() || table.hasCapacityBeside(requests, open.size())
-            ? 0
-            : openOf(owner).count();
+    // The owner's share counts their open transactions too.
+    long promised = owner.isEmpty() ? 0 : places.usedBy(owner);
     if (!isNumbered) {
       table.requireCapacityBeside(requests, promised);
       return false;
@@ -238,16 +237,19 @@ public final class TransactionRegistry {
     return !table.hasCapacityBeside(requests, promised);
   }
 
-  /**
-   * Refuses an owner who has used their share. Once the total limit is reached, the transaction
-   * manager refuses all owners.
-   */
-  private void requireShare(String owner) {
-    int limit = transactions.limits().maxActive();
-    int used = open.size();
-    if (used < limit
-        && !CallerShare.allows(owner.isEmpty(), used, limit, () -> openOf(owner).count())) {
-      throw TransactionErrors.tooManyTransactionsOfCaller(openOf(owner).count());
+  /** Counts a transaction of {@code owner}, if the owner has room and {@code begin} succeeds. */
+  private Transaction beginInShare(String owner, Supplier<Transaction> begin) {
+    if (!places.tryAdd(owner)) {
+      int limit = transactions.limits().maxActive();
+      throw places.used() >= limit
+          ? TransactionErrors.tooManyTransactions(limit)
+          : TransactionErrors.tooManyTransactionsOfCaller(places.usedBy(owner));
+    }
+    try {
+      return begin.get();
+    } catch (RuntimeException e) {
+      places.remove(owner);
+      throw e;
     }
   }
 
@@ -373,7 +375,7 @@ public final class TransactionRegistry {
       }
     } finally {
       if (open.remove(over.ref(), over)) {
-        ownerLimit.release(over.ref().owner());
+        places.remove(over.ref().owner());
       }
       over.uncount(openBytes);
       release(over.turn());

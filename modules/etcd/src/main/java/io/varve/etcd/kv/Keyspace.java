@@ -50,7 +50,6 @@ public final class Keyspace {
   private final SessionStore store;
   private final Writer writer;
   private final CountCache counts = new CountCache();
-  private final LeaseDeadlines deadlines;
   private final Leases leases;
   private volatile boolean hasDeadlines;
 
@@ -58,8 +57,7 @@ public final class Keyspace {
   public Keyspace(SessionStore store, LongSupplier nanoTime, long maxLeaseBytes) {
     this.store = store;
     this.writer = new Writer(store);
-    this.deadlines = new LeaseDeadlines(nanoTime);
-    this.leases = new Leases(store, writer, deadlines, maxLeaseBytes);
+    this.leases = new Leases(store, writer, nanoTime, maxLeaseBytes);
   }
 
   public SessionStore store() {
@@ -83,7 +81,7 @@ public final class Keyspace {
 
   private boolean startDeadlines(RowTransaction transaction) {
     if (!hasDeadlines) {
-      transaction.forEachLease(deadlines::start);
+      transaction.forEachLease(leases::start);
       hasDeadlines = true;
     }
     return true;
@@ -91,7 +89,7 @@ public final class Keyspace {
 
   /** Returns the number of leases, or 0 if this node is not the leader. */
   public int leaseCount() {
-    return deadlines.size();
+    return leases.count();
   }
 
   /**
@@ -312,7 +310,7 @@ public final class Keyspace {
         };
     var imported =
         writer.order(
-            context.caller().author(), write, _ -> imports.values().forEach(deadlines::start));
+            context.caller().author(), write, _ -> imports.values().forEach(leases::start));
     return ImportResponse.newBuilder().setHeader(context.header(imported.get().revision())).build();
   }
 

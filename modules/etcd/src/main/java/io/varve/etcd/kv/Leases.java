@@ -17,7 +17,11 @@ import io.varve.etcd.store.Lease;
 import io.varve.etcd.store.RowSnapshot;
 import io.varve.etcd.store.RowTransaction;
 import io.varve.etcd.store.SessionStore;
+import io.varve.model.capacity.CallerQuota;
+import io.varve.model.capacity.DeadlineTable;
+import io.varve.model.capacity.DeadlineTable.Deadline;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -58,7 +63,7 @@ public final class Leases {
 
   private final SessionStore store;
   private final Writer writer;
-  private final LeaseDeadlines deadlines;
+  private final DeadlineTable<Long> deadlines;
   private final long maxHeapBytes;
 
   /** The leases whose deletion has been ordered, but may not be durable yet. */
@@ -75,11 +80,21 @@ public final class Leases {
    * Creates the lease manager. {@code maxHeapBytes} limits the heap of all deadlines together, and
    * also the heap of the deletes of one commit.
    */
-  Leases(SessionStore store, Writer writer, LeaseDeadlines deadlines, long maxHeapBytes) {
+  Leases(SessionStore store, Writer writer, LongSupplier nanoTime, long maxHeapBytes) {
     this.store = store;
     this.writer = writer;
-    this.deadlines = deadlines;
+    this.deadlines = new DeadlineTable<>(new CallerQuota(maxCount(maxHeapBytes)), nanoTime);
     this.maxHeapBytes = maxHeapBytes;
+  }
+
+  /** Sets the deadline of a lease to its full TTL from now. */
+  void start(Lease lease) {
+    Duration ttl = Duration.ofSeconds(lease.ttlSeconds());
+    deadlines.start(lease.id(), lease.owner().intern(), ttl, ttl); // few owners have many leases
+  }
+
+  int count() {
+    return deadlines.size();
   }
 
   /** Returns the TTL to grant for a request. Throws if the requested TTL is too large. */
@@ -100,19 +115,14 @@ public final class Leases {
           if (deadlines.get(id) != null) {
             throw EtcdError.LEASE_EXISTS.exception();
           }
-          if (!context
-              .caller()
-              .mayAdd(deadlines.countOf(lease.owner()), deadlines.size(), maxCount(maxHeapBytes))) {
+          if (!deadlines.quota().hasRoomFor(lease.owner())) {
             throw EtcdError.TOO_MANY_REQUESTS.exception();
           }
           transaction.putLease(lease);
           return id;
         };
     long revision =
-        writer
-            .order(context.caller().author(), grant, _ -> deadlines.start(lease))
-            .get()
-            .revision();
+        writer.order(context.caller().author(), grant, _ -> start(lease)).get().revision();
     var _ = deadlines.renew(id); // the sync does not count against the TTL
     return LeaseGrantResponse.newBuilder()
         .setHeader(context.header(revision))
@@ -138,7 +148,7 @@ public final class Leases {
    * end is durable.
    */
   long renew(long id, Caller caller) {
-    LeaseDeadlines.Deadline deadline = deadlines.get(id);
+    Deadline<Long> deadline = deadlines.get(id);
     if (deadline != null
         && !caller.mayWrite(KeyInterval.ALL)
         && !deadline.owner().equals(LeaseAccess.ownerOf(caller))) {
@@ -146,7 +156,7 @@ public final class Leases {
         LeaseAccess.requireControl(snapshot, id, caller);
       }
     }
-    long ttlSeconds = deadlines.renew(id);
+    long ttlSeconds = deadlines.renew(id).toSeconds();
     if (ttlSeconds == 0 && (deadlines.get(id) != null || ending.contains(id))) {
       awaitEnd(id, expire(id, _ -> {}));
     }
@@ -266,15 +276,15 @@ public final class Leases {
             .setHeader(context.header(found.revision()))
             .setID(id)
             .setTTL(-1);
-    LeaseDeadlines.Deadline deadline = found.result().orElse(null);
+    Deadline<Long> deadline = found.result().orElse(null);
     if (deadline != null) {
       try (RowSnapshot snapshot = store.snapshotAt(found.revision())) {
         if (request.getKeys()) {
           snapshot.forEachKeyOfLease(id, key -> add(response, key, context));
         }
         if (LeaseAccess.isVisible(snapshot, id, deadline.owner(), context.caller())) {
-          response.setTTL(deadlines.remainingSeconds(deadline));
-          response.setGrantedTTL(deadline.ttlSeconds());
+          response.setTTL(Math.max(0, deadlines.left(deadline).minusNanos(1).toSeconds()));
+          response.setGrantedTTL(deadline.ttl().toSeconds());
         }
       }
     }
@@ -294,7 +304,7 @@ public final class Leases {
     context.caller().requireSomeRead();
     boolean seesAll = context.caller().mayWrite(KeyInterval.ALL);
     String owner = LeaseAccess.ownerOf(context.caller());
-    long count = seesAll ? deadlines.size() : deadlines.countOf(owner);
+    long count = seesAll ? deadlines.size() : deadlines.quota().usedBy(owner);
     context.heap().add(count * LISTED_BYTES, EtcdError.RESPONSE_TOO_LARGE);
     Writer.Committed<List<Long>> ids =
         writer.write("", _ -> seesAll ? deadlines.ids() : deadlines.idsOf(owner));

@@ -45,12 +45,6 @@ public interface Caller {
   boolean hasKeptRights();
 
   /**
-   * Whether the caller's fair share allows it to add to a table. The table holds {@code used} of
-   * {@code limit} units, of which {@code own} belong to the caller.
-   */
-  boolean mayAdd(long own, long used, long limit);
-
-  /**
    * Counts a request against the caller's rate limits. Throws {@link EtcdError#TOO_MANY_REQUESTS}.
    *
    * @param isUpkeep whether the request only releases a lock or a lease; such requests have an

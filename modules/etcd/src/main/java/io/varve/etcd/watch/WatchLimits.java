@@ -1,23 +1,16 @@
 package io.varve.etcd.watch;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.etcd.model.Caller;
 import io.varve.etcd.model.EtcdError;
+import io.varve.model.capacity.CallerQuota;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** The settings of watches, and the heap budget that all watches share. Thread-safe. */
 public final class WatchLimits {
   private final Duration progressInterval;
-  private final long maxBytes;
-  private final AtomicLong bytes = new AtomicLong();
+  private final CallerQuota bytes;
   private final AtomicInteger watches = new AtomicInteger();
-
-  @GuardedBy("this")
-  private final Map<String, Long> bytesByCaller = new HashMap<>();
 
   /**
    * Creates limits.
@@ -28,7 +21,7 @@ public final class WatchLimits {
    */
   public WatchLimits(Duration progressInterval, long maxBytes) {
     this.progressInterval = progressInterval;
-    this.maxBytes = maxBytes;
+    this.bytes = new CallerQuota(maxBytes);
   }
 
   Duration progressInterval() {
@@ -39,26 +32,21 @@ public final class WatchLimits {
    * Counts a watch that uses {@code watchBytes} of heap. Throws {@link EtcdError#TOO_MANY_REQUESTS}
    * if the caller would exceed its share.
    */
-  synchronized void add(Caller caller, long watchBytes) {
-    long own = bytesByCaller.getOrDefault(caller.id(), 0L) + watchBytes;
-    if (!caller.mayAdd(own - 1, bytes.get() + watchBytes - 1, maxBytes)) {
+  void add(Caller caller, long watchBytes) {
+    if (!bytes.tryAdd(caller.id(), watchBytes)) {
       throw EtcdError.TOO_MANY_REQUESTS.exception();
     }
-    bytesByCaller.put(caller.id(), own);
-    bytes.addAndGet(watchBytes);
     watches.incrementAndGet();
   }
 
-  synchronized void remove(String callerId, long watchBytes) {
-    bytesByCaller.computeIfPresent(
-        callerId, (_, own) -> own == watchBytes ? null : own - watchBytes);
-    bytes.addAndGet(-watchBytes);
+  void remove(String callerId, long watchBytes) {
+    bytes.add(callerId, -watchBytes);
     watches.decrementAndGet();
   }
 
   /** The estimated heap of all watches. */
   public long bytes() {
-    return bytes.get();
+    return bytes.used();
   }
 
   /** The number of open watches. */

@@ -24,28 +24,27 @@ final class LeasesTest {
   private static final long MAX_HEAP_BYTES = 4 * 5 * KEY_BYTES;
 
   private final AtomicLong nanos = new AtomicLong();
-  private final LeaseDeadlines deadlines = new LeaseDeadlines(nanos::get);
 
   @Test
   void expireOverdue_largeKeys_boundsTheBytesPerSync(@TempDir Path directory) {
     try (var backend = new TestBackend(directory)) {
       SessionStore store = backend.store();
       var writer = new Writer(store);
-      var leases = new Leases(store, writer, deadlines, MAX_HEAP_BYTES);
-      LongStream.rangeClosed(1, 10).forEach(id -> grantWithOneKey(writer, id));
+      var leases = new Leases(store, writer, nanos::get, MAX_HEAP_BYTES);
+      LongStream.rangeClosed(1, 10).forEach(id -> leases.start(grantWithOneKey(writer, id)));
       nanos.addAndGet(Duration.ofSeconds(3).toNanos());
 
       List<Integer> left = new ArrayList<>();
       while (leases.hasOverdue()) {
         leases.expireOverdue();
-        left.add(deadlines.ids().size());
+        left.add(leases.count());
       }
 
       assertThat(left).containsExactly(7, 4, 1, 0);
     }
   }
 
-  private void grantWithOneKey(Writer writer, long id) {
+  private static Lease grantWithOneKey(Writer writer, long id) {
     var lease = new Lease(id, 2, "");
     ByteString key = ByteString.copyFrom(ByteBuffer.allocate(KEY_BYTES).putLong(id).array());
     var _ =
@@ -57,6 +56,6 @@ final class LeasesTest {
                   KeyValue.newBuilder().setKey(key).setLease(id).setVersion(1).build(), 0);
               return true;
             });
-    deadlines.start(lease);
+    return lease;
   }
 }

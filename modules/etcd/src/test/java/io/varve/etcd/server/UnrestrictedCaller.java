@@ -35,11 +35,6 @@ final class UnrestrictedCaller implements Caller {
   }
 
   @Override
-  public boolean mayAdd(long own, long used, long limit) {
-    return true;
-  }
-
-  @Override
   public void requireRead(KeyInterval keys) {}
 
   @Override
