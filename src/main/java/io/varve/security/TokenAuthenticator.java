@@ -1,10 +1,10 @@
 package io.varve.security;
 
+import io.varve.model.io.Sha256;
 import io.varve.security.access.Principal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +22,6 @@ import org.springframework.security.oauth2.server.resource.authentication.Bearer
  * could be guessed from its hash.
  */
 public final class TokenAuthenticator implements AuthenticationProvider {
-  /** A prototype that is only cloned, because a lookup costs more than hashing a token. */
-  private static final MessageDigest SHA256 = newSha256();
 
   private final InstantSource clock;
   private volatile List<HashedToken> tokens;
@@ -60,7 +58,7 @@ public final class TokenAuthenticator implements AuthenticationProvider {
   }
 
   @Nullable Principal ownerOf(String token) {
-    return owner(sha256(token.getBytes(StandardCharsets.UTF_8)));
+    return owner(Sha256.newDigest().digest(token.getBytes(StandardCharsets.UTF_8)));
   }
 
   /**
@@ -87,22 +85,7 @@ public final class TokenAuthenticator implements AuthenticationProvider {
    */
   static byte[] hashOfSubject(String subject) {
     byte[] text = subject.getBytes(StandardCharsets.UTF_8);
-    return sha256(ByteBuffer.allocate(1 + text.length).put((byte) 0xff).put(text).array());
-  }
-
-  private static byte[] sha256(byte[] bytes) {
-    try {
-      return ((MessageDigest) SHA256.clone()).digest(bytes);
-    } catch (CloneNotSupportedException e) {
-      throw new IllegalStateException("the JDK's SHA-256 digest can be cloned", e);
-    }
-  }
-
-  private static MessageDigest newSha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    return Sha256.newDigest()
+        .digest(ByteBuffer.allocate(1 + text.length).put((byte) 0xff).put(text).array());
   }
 }

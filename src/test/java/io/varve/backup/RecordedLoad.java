@@ -11,6 +11,7 @@ import io.varve.client.VarveOperation;
 import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
 import io.varve.model.Value;
+import io.varve.model.io.Sha256;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;

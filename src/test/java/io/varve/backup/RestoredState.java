@@ -8,6 +8,7 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.Value;
+import io.varve.model.io.Sha256;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.read.Snapshot;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.varve.web.idempotency;
 
+import io.varve.model.io.Sha256;
 import io.varve.web.http.ExpiryParser;
 import io.varve.web.http.MessageHeader;
 import io.varve.web.request.ApiRequest;
@@ -8,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -34,7 +34,7 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
     if (!IdempotencyKey.isPresent(request)) {
       return body;
     }
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     request.setBodyDigest(digest);
     return new DigestInputStream(body, digest);
   }
@@ -42,7 +42,7 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
   /** Digests a body that was read, if the request has an idempotency key. */
   public static void digest(ApiRequest request, byte[] body) {
     if (IdempotencyKey.isPresent(request)) {
-      MessageDigest digest = sha256();
+      MessageDigest digest = Sha256.newDigest();
       digest.update(body);
       request.setBodyDigest(digest);
     }
@@ -50,7 +50,7 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
 
   /** Returns the fingerprint of a request whose body was read to its end. */
   public static RequestFingerprint of(ApiRequest request) {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     add(digest, request.getMethod());
     add(digest, path(request));
     add(digest, request.getQueryString() == null ? "" : request.getQueryString());
@@ -65,8 +65,7 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
     if (message != null) {
       add(digest, MessageHeader.NAME + ": " + message);
     }
-    MessageDigest body =
-        Objects.requireNonNullElseGet(request.bodyDigest(), RequestFingerprint::sha256);
+    MessageDigest body = Objects.requireNonNullElseGet(request.bodyDigest(), Sha256::newDigest);
     byte[] untyped = digest.digest(body.digest());
     String type = request.storedContentType();
     if (type == null) {
@@ -112,13 +111,5 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
   private static void add(MessageDigest digest, String part) {
     digest.update(part.getBytes(StandardCharsets.UTF_8));
     digest.update((byte) '\n');
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("This JVM lacks the required algorithm SHA-256", e);
-    }
   }
 }

@@ -2,6 +2,7 @@ package io.varve.backup;
 
 import io.varve.model.StoreId;
 import io.varve.model.api.StoreException;
+import io.varve.model.io.Sha256;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;

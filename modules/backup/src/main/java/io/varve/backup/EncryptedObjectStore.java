@@ -4,6 +4,7 @@ import io.varve.backup.encryption.BackupEncryption;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
 import io.varve.model.api.StoreException;
+import io.varve.model.io.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,6 +4,7 @@ import io.varve.log.LogRecord;
 import io.varve.log.codec.RecordListCodec;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
+import io.varve.model.io.Sha256;
 import io.varve.mvcc.schema.StoreFormat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package io.varve.backup;
 
+import io.varve.model.io.Sha256;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

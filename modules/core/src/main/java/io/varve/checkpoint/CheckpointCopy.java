@@ -4,6 +4,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
+import io.varve.model.io.Sha256;
 import io.varve.mvcc.schema.StoreFormat;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ public final class CheckpointCopy {
       throw damaged("File " + CHECKSUMS + " was changed.");
     }
     SortedMap<String, String> found = new TreeMap<>(database);
-    found.put(MANIFEST, FileOperations.sha256(manifestFile));
+    found.put(MANIFEST, Sha256.of(manifestFile));
     found.forEach(
         (path, sum) -> {
           if (!sum.equals(expected.get(path))) {

@@ -5,6 +5,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
+import io.varve.model.io.Sha256;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.ScrubTask;
 import io.varve.mvcc.read.StateDigest;
@@ -192,7 +193,7 @@ public final class CheckpointService {
             digest.sha256());
     byte[] json = ManifestFile.format(manifest);
     disk.write(building.resolve(ManifestFile.NAME), json);
-    sums.put(ManifestFile.NAME, FileOperations.sha256(json));
+    sums.put(ManifestFile.NAME, Sha256.of(json));
     disk.write(building.resolve(ChecksumFile.NAME), ChecksumFile.format(sums));
     disk.syncTree(building);
     return manifest;
@@ -541,7 +542,7 @@ public final class CheckpointService {
   }
 
   private static String markOf(String name) {
-    return "backup-" + FileOperations.sha256(name.getBytes(StandardCharsets.UTF_8));
+    return "backup-" + Sha256.of(name.getBytes(StandardCharsets.UTF_8));
   }
 
   private static String markOfEarlierMoment(String nameWithoutTarget) {

@@ -2,6 +2,7 @@ package io.varve.checkpoint;
 
 import io.varve.model.StoreErrors;
 import io.varve.model.api.StoreException;
+import io.varve.model.io.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -15,8 +16,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -68,22 +69,21 @@ final class FileOperations {
 
   /** Copies a file to a new one and returns the SHA-256 of the bytes read. */
   String copy(Path from, Path to) {
-    MessageDigest hash = newHash();
+    MessageDigest hash = Sha256.newDigest();
     run(
         "copy",
         to,
         () -> {
-          try (InputStream source = Files.newInputStream(from);
+          try (InputStream source = new DigestInputStream(Files.newInputStream(from), hash);
               FileChannel target = newFile(to)) {
             byte[] buffer = new byte[BUFFER_BYTES];
             for (int length = source.read(buffer); length >= 0; length = source.read(buffer)) {
-              hash.update(buffer, 0, length);
               writeAll(target, ByteBuffer.wrap(buffer, 0, length));
             }
             target.force(true);
           }
         });
-    return hex(hash);
+    return HexFormat.of().formatHex(hash.digest());
   }
 
   private static FileChannel newFile(Path file) throws IOException {
@@ -197,20 +197,11 @@ final class FileOperations {
   }
 
   static String sha256(Path file) {
-    MessageDigest hash = newHash();
     try (InputStream source = Files.newInputStream(file)) {
-      byte[] buffer = new byte[BUFFER_BYTES];
-      for (int length = source.read(buffer); length >= 0; length = source.read(buffer)) {
-        hash.update(buffer, 0, length);
-      }
+      return Sha256.of(source, _ -> {});
     } catch (IOException e) {
       throw failed("read", file, e);
     }
-    return hex(hash);
-  }
-
-  static String sha256(byte[] content) {
-    return HexFormat.of().formatHex(newHash().digest(content));
   }
 
   static byte[] read(Path file) {
@@ -237,19 +228,6 @@ final class FileOperations {
       return Files.size(file);
     } catch (IOException e) {
       throw failed("read", file, e);
-    }
-  }
-
-  private static String hex(MessageDigest hash) {
-    return HexFormat.of().formatHex(hash.digest());
-  }
-
-  private static MessageDigest newHash() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(
-          "This Java runtime lacks SHA-256, which every runtime must have.", e);
     }
   }
 

@@ -1,9 +1,9 @@
 package io.varve.model;
 
+import io.varve.model.io.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * The id of an idempotency record: the first 128 bits of a SHA-256 hash over its scope and name.
@@ -17,7 +17,7 @@ public record IdempotencyId(long high, long low) {
 
   public static IdempotencyId of(String scope, String name) {
     byte[] first = scope.getBytes(StandardCharsets.UTF_8);
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     // With its length, so that different pairs never hash the same bytes.
     digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(first.length).array());
     digest.update(first);
@@ -30,13 +30,5 @@ public record IdempotencyId(long high, long low) {
 
   public void write(ByteBuffer target) {
     target.putLong(high).putLong(low);
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
   }
 }

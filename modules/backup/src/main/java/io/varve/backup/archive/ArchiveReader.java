@@ -5,12 +5,12 @@ import io.varve.checkpoint.CheckpointCopy;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
+import io.varve.model.io.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.SortedMap;
@@ -125,7 +125,7 @@ final class ArchiveReader {
 
   /** Copies the content of an entry, and returns its SHA-256. */
   private String copy(TarHeader header, OutputStream out) throws IOException {
-    MessageDigest hash = newHash();
+    MessageDigest hash = Sha256.newDigest();
     for (long left = header.bytes(); left > 0; ) {
       int length = (int) Math.min(left, buffer.length);
       fill(length);
@@ -151,14 +151,6 @@ final class ArchiveReader {
     position += read;
     if (read < length) {
       throw CheckpointCopy.damaged("It is cut off after " + position + " bytes.");
-    }
-  }
-
-  private static MessageDigest newHash() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java runtime must have SHA-256.", e);
     }
   }
 }

@@ -15,6 +15,7 @@ import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
+import io.varve.model.io.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -118,8 +119,8 @@ public record Keyset(String primary, Map<String, StreamingAead> keys) {
    * look damaged, and healing would replace the objects.
    */
   @AccessesPartialKey
-  private static String fingerprint(AesGcmHkdfStreamingKey key) throws GeneralSecurityException {
-    MessageDigest digest = MessageDigest.getInstance("SHA-256");
+  private static String fingerprint(AesGcmHkdfStreamingKey key) {
+    MessageDigest digest = Sha256.newDigest();
     digest.update("varve backup key".getBytes(StandardCharsets.US_ASCII));
     return HexFormat.of()
         .formatHex(

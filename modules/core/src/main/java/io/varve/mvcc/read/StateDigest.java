@@ -8,6 +8,7 @@ import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
+import io.varve.model.io.Sha256;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.StorageIterator;
@@ -15,7 +16,6 @@ import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +50,7 @@ public record StateDigest(long keys, String sha256) {
    */
   public static StateDigest of(Snapshot snapshot, Runnable afterPage) {
     snapshot.retentionOnly();
-    MessageDigest hash = newHash();
+    MessageDigest hash = Sha256.newDigest();
     long keys = 0;
     KeyRange rest = KeyRange.ALL;
     while (rest != null) {
@@ -72,7 +72,7 @@ public record StateDigest(long keys, String sha256) {
    */
   public static StateDigest of(StorageService storage, Revision revision) {
     requireFlushed(storage, revision);
-    MessageDigest hash = newHash();
+    MessageDigest hash = Sha256.newDigest();
     long keys = 0;
     try (StorageIterator rows =
         new VersionTables(storage).iterateLive(KeyRange.ALL, revision.value())) {
@@ -116,15 +116,6 @@ public record StateDigest(long keys, String sha256) {
     hash.update(ByteBuffer.allocate(Integer.BYTES).putInt(length).flip());
     if (bytes != null) {
       hash.update(bytes);
-    }
-  }
-
-  private static MessageDigest newHash() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(
-          "This JVM does not provide SHA-256, which every Java platform must.", e);
     }
   }
 }

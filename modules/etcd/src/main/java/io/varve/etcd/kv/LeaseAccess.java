@@ -4,10 +4,8 @@ import io.varve.etcd.model.Caller;
 import io.varve.etcd.model.KeyInterval;
 import io.varve.etcd.store.Lease;
 import io.varve.etcd.store.RowSnapshot;
+import io.varve.model.io.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 
 /**
  * Decides which callers may use a lease. The owner of a lease may use it from any process. Another
@@ -24,18 +22,9 @@ final class LeaseAccess {
    * because the id of a caller may have any length.
    */
   static String ownerOf(Caller caller) {
-    try {
-      return caller.id().isEmpty()
-          ? ""
-          : HexFormat.of()
-              .formatHex(
-                  MessageDigest.getInstance("SHA-256")
-                      .digest(caller.id().getBytes(StandardCharsets.UTF_8)),
-                  0,
-                  OWNER_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java platform has SHA-256.", e);
-    }
+    return caller.id().isEmpty()
+        ? ""
+        : Sha256.of(caller.id().getBytes(StandardCharsets.UTF_8)).substring(0, 2 * OWNER_BYTES);
   }
 
   /**

@@ -1,4 +1,4 @@
-package io.varve.backup;
+package io.varve.model.io;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,18 +8,21 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.function.Consumer;
 
-/** Computes SHA-256 hashes, as 64 lower-case hexadecimal digits. */
-final class Sha256 {
+/** Computes SHA-256 hashes. As a string, a hash has 64 lower-case hexadecimal digits. */
+public final class Sha256 {
   private static final int BUFFER_BYTES = 256 << 10;
+
+  /** A digest that is only cloned, because a lookup costs more than hashing a token. */
+  private static final MessageDigest PROTOTYPE = lookUp();
 
   private Sha256() {}
 
-  static String of(byte[] bytes) {
+  public static String of(byte[] bytes) {
     return HexFormat.of().formatHex(newDigest().digest(bytes));
   }
 
   /** Reads {@code content} to its end, and passes each part of it to {@code sink}. */
-  static String of(InputStream content, Consumer<ByteBuffer> sink) throws IOException {
+  public static String of(InputStream content, Consumer<ByteBuffer> sink) throws IOException {
     MessageDigest digest = newDigest();
     byte[] buffer = new byte[BUFFER_BYTES];
     int length;
@@ -30,7 +33,15 @@ final class Sha256 {
     return HexFormat.of().formatHex(digest.digest());
   }
 
-  static MessageDigest newDigest() {
+  public static MessageDigest newDigest() {
+    try {
+      return (MessageDigest) PROTOTYPE.clone();
+    } catch (CloneNotSupportedException _) {
+      return lookUp(); // a provider need not support cloning
+    }
+  }
+
+  private static MessageDigest lookUp() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {

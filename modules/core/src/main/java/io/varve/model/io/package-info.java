@@ -1,0 +1,5 @@
+/** Hashes, and changes of files that survive a power failure. Every layer may use them. */
+@NullMarked
+package io.varve.model.io;
+
+import org.jspecify.annotations.NullMarked;
