@@ -254,10 +254,7 @@ final class RevertPlan {
   RevertSummary summary(Revision target) {
     return new RevertSummary(
         target,
-        added,
-        changed,
-        removed,
-        leftAlone,
+        new RevertSummary.Counts(added, changed, removed, leftAlone),
         bytes,
         isTooLarge(),
         List.copyOf(firstKeys),

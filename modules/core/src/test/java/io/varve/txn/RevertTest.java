@@ -125,7 +125,11 @@ final class RevertTest {
             .execute(TransactionOptions.DEFAULTS, view -> view.revert(request, _ -> {}))
             .result();
 
-    assertThat(List.of(summary.changed(), summary.removed(), summary.leftAlone()))
+    assertThat(
+            List.of(
+                summary.counts().changed(),
+                summary.counts().removed(),
+                summary.counts().leftAlone()))
         .containsExactly(1L, 0L, 1L);
     try (Snapshot now = fixture.store.snapshot()) {
       assertThat(now.scan(CONFIG, ScanOptions.first(9)).entries())
@@ -194,7 +198,7 @@ final class RevertTest {
 
     assertThatThrownBy(() -> revertTo(first.minusMillis(1)))
         .hasMessageContaining("began at " + first);
-    assertThat(revertTo(first).removed()).isOne();
+    assertThat(revertTo(first).counts().removed()).isOne();
   }
 
   private RevertSummary revertTo(Instant time) {

@@ -9,11 +9,7 @@ import java.util.List;
  * The writes of a revert.
  *
  * @param target the revision whose state the revert restores
- * @param added the number of keys that it creates again
- * @param changed the number of keys that it overwrites
- * @param removed the number of keys that it deletes
- * @param leftAlone the number of keys that differ but are not reverted, which are the keys of etcd
- *     leases, and keys whose expiry was only renewed
+ * @param counts the numbers of keys, by what it does to them
  * @param bytes the bytes of the keys and values that it writes
  * @param isTooLarge whether the revert exceeds the limits of a transaction
  * @param firstKeys the first keys that it writes
@@ -21,16 +17,24 @@ import java.util.List;
  */
 public record RevertSummary(
     Revision target,
-    long added,
-    long changed,
-    long removed,
-    long leftAlone,
+    Counts counts,
     long bytes,
     boolean isTooLarge,
     List<Key> firstKeys,
     KeyRanges skipped) {
+  /**
+   * The numbers of keys that a revert affects.
+   *
+   * @param added the number of keys that it creates again
+   * @param changed the number of keys that it overwrites
+   * @param removed the number of keys that it deletes
+   * @param leftAlone the number of keys that differ but are not reverted, which are the keys of
+   *     etcd leases, and keys whose expiry was only renewed
+   */
+  public record Counts(long added, long changed, long removed, long leftAlone) {}
+
   /** The number of keys that the revert writes. */
   public long keys() {
-    return added + changed + removed;
+    return counts.added + counts.changed + counts.removed;
   }
 }

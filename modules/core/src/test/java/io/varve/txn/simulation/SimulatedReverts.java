@@ -222,10 +222,7 @@ final class SimulatedReverts {
     long bytes = writes.stream().mapToLong(Write::bytes).sum();
     return new RevertSummary(
         new Revision(target),
-        added,
-        writes.size() - added - removed,
-        removed,
-        leftAlone,
+        new RevertSummary.Counts(added, writes.size() - added - removed, removed, leftAlone),
         bytes,
         writes.size() > Simulation.MAX_OPERATIONS || bytes > Simulation.MAX_TRANSACTION_BYTES,
         writes.stream().map(Write::key).limit(20).toList(),
