@@ -24,6 +24,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.Value;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
+import io.varve.model.history.Provenance;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.gc.PruneRequest;
@@ -412,7 +413,7 @@ final class RepairTest {
     try (RaftFaults _ = RaftFaults.dropEntries(follower.asMember().id())) {
       assertThat(put(cluster, "right").value()).isEqualTo(before + 1);
       long timeMs = cluster.leader().sessions().store().replica().timeMsOf(before + 1);
-      Commit forged = new Commit(before + 1, before, timeMs, null, null, wrong);
+      Commit forged = new Commit(before + 1, before, timeMs, Provenance.NONE, wrong);
       ReplicaTestAccess.apply(
           follower.replicated(), place, new RaftEntry(place.getTerm(), List.of(forged)));
     }

@@ -18,6 +18,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.LimitErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.history.Attribution;
+import io.varve.model.history.Provenance;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -182,20 +183,11 @@ public final class CommitPipeline {
    * which the caller waits for the commit, or null if {@code attempt} refuses. Throws WRITE_STALL
    * if the commit lock or capacity in the log is not available within {@code timeout}, and
    * TRANSACTION_TOO_LARGE if the log cannot take so large a record.
-   *
-   * @param id the id of the transaction, or null if clients cannot ask for it
-   * @param label the client's name for the transaction, or null
-   * @param attribution the author and the message of the commit, or null
    */
   public @Nullable CommitTicket commit(
-      @Nullable String id,
-      @Nullable String label,
-      @Nullable Attribution attribution,
-      PreparedWrites writes,
-      CommitCallbacks attempt,
-      Duration timeout)
+      Provenance provenance, PreparedWrites writes, CommitCallbacks attempt, Duration timeout)
       throws InterruptedException {
-    long bytes = logBytes(writes) + Attribution.estimateBytes(attribution);
+    long bytes = logBytes(writes) + Attribution.estimateBytes(provenance.attribution());
     if (bytes > log.maxRecordBytes()) {
       throw LimitErrors.tooLarge(
           ErrorCode.TRANSACTION_TOO_LARGE,
@@ -209,8 +201,7 @@ public final class CommitPipeline {
       if (!attempt.mayBeOrdered()) {
         return null;
       }
-      return order(
-          id, label, attribution, attempt.complete(writes, revisions.lastAssigned() + 1), attempt);
+      return order(provenance, attempt.complete(writes, revisions.lastAssigned() + 1), attempt);
     } finally {
       lock.unlock();
     }
@@ -297,13 +288,9 @@ public final class CommitPipeline {
   }
 
   private CommitTicket order(
-      @Nullable String id,
-      @Nullable String label,
-      @Nullable Attribution attribution,
-      PreparedWrites writes,
-      CommitCallbacks attempt) {
+      Provenance provenance, PreparedWrites writes, CommitCallbacks attempt) {
     try {
-      Commit commit = revisions.next(id, label, attribution, writes);
+      Commit commit = revisions.next(provenance, writes);
       if (writes.memTable() != null && memTables.mayInsert()) {
         memTables.insert(writes.memTable(), commit);
       } else {

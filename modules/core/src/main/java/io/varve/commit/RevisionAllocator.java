@@ -5,11 +5,10 @@ import io.varve.log.LogRecord;
 import io.varve.memtable.PreparedWrites;
 import io.varve.model.Invariant;
 import io.varve.model.Revision;
-import io.varve.model.history.Attribution;
+import io.varve.model.history.Provenance;
 import java.time.InstantSource;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /** Assigns revisions, which rise, and commit times, which never fall. */
 public final class RevisionAllocator {
@@ -84,22 +83,16 @@ public final class RevisionAllocator {
   }
 
   /** Creates the next commit in order; {@link #committed} must follow. */
-  Commit next(
-      @Nullable String transactionId,
-      @Nullable String label,
-      @Nullable Attribution attribution,
-      PreparedWrites prepared) {
+  Commit next(Provenance provenance, PreparedWrites prepared) {
     advance();
     return new Commit(
         lastAssigned,
         lastCommitted,
         lastTimeMs,
-        transactionId,
-        label,
+        provenance,
         prepared.idempotencyRecords(),
         prepared.deletedRanges(),
         prepared.writes(),
-        attribution,
         prepared.coordinationRows());
   }
 

@@ -50,12 +50,12 @@ public final class FeedEvent {
 
   /** The id of its transaction, or null if clients cannot ask for it. */
   public @Nullable String transactionId() {
-    return commit.transactionId();
+    return commit.provenance().transactionId();
   }
 
   /** The label given by the client, or null. */
   public @Nullable String label() {
-    return commit.label();
+    return commit.provenance().label();
   }
 
   /** The author and the message of the commit, or null. */

@@ -4,6 +4,7 @@ import io.varve.model.Entry;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
 import io.varve.model.history.Attribution;
+import io.varve.model.history.Provenance;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,88 +15,38 @@ import org.jspecify.annotations.Nullable;
  * @param previous the revision of the commit before it, so that a missing record can be detected; 0
  *     if none
  * @param timeMs when it was ordered, in milliseconds since 1970; never below the commit before it
- * @param transactionId the id of the transaction, or null if clients cannot ask for it
- * @param label the client's name for the transaction, or null
+ * @param provenance the transaction and the author that it comes from
  * @param idempotencyRecords the idempotency records that are stored for clients that ask again
  * @param deletedRanges ranges whose keys it deleted, except the keys in {@code writes}
  * @param writes the keys it changed, each once; empty if the commit changes no user key
- * @param attribution the author and the message of the commit, or null
  * @param coordinationRows the rows of locks and queues that it changed
  */
 public record Commit(
     long revision,
     long previous,
     long timeMs,
-    @Nullable String transactionId,
-    @Nullable String label,
+    Provenance provenance,
     List<IdempotencyRecord> idempotencyRecords,
     List<KeyRange> deletedRanges,
     List<Write> writes,
-    @Nullable Attribution attribution,
     List<Write> coordinationRows)
     implements LogRecord {
   private static final int OVERHEAD_BYTES = 100;
 
-  /** A commit that changes no lock or queue. */
+  /** Creates a commit that only puts and deletes single keys. */
   public Commit(
-      long revision,
-      long previous,
-      long timeMs,
-      @Nullable String transactionId,
-      @Nullable String label,
-      List<IdempotencyRecord> idempotencyRecords,
-      List<KeyRange> deletedRanges,
-      List<Write> writes,
-      @Nullable Attribution attribution) {
-    this(
-        revision,
-        previous,
-        timeMs,
-        transactionId,
-        label,
-        idempotencyRecords,
-        deletedRanges,
-        writes,
-        attribution,
-        List.of());
+      long revision, long previous, long timeMs, Provenance provenance, List<Write> writes) {
+    this(revision, previous, timeMs, provenance, List.of(), List.of(), writes, List.of());
   }
 
-  /** A commit without an attribution. */
-  public Commit(
-      long revision,
-      long previous,
-      long timeMs,
-      @Nullable String transactionId,
-      @Nullable String label,
-      List<IdempotencyRecord> idempotencyRecords,
-      List<KeyRange> deletedRanges,
-      List<Write> writes) {
-    this(
-        revision,
-        previous,
-        timeMs,
-        transactionId,
-        label,
-        idempotencyRecords,
-        deletedRanges,
-        writes,
-        null);
-  }
-
-  /** A commit without idempotency records, deleted ranges and an attribution. */
-  public Commit(
-      long revision,
-      long previous,
-      long timeMs,
-      @Nullable String transactionId,
-      @Nullable String label,
-      List<Write> writes) {
-    this(revision, previous, timeMs, transactionId, label, List.of(), List.of(), writes);
+  /** Returns the author and the message of the commit, or null. */
+  public @Nullable Attribution attribution() {
+    return provenance.attribution();
   }
 
   /** Estimated heap bytes of the commit, with all that it refers to. */
   public long heapBytes() {
-    long bytes = OVERHEAD_BYTES + Attribution.estimateBytes(attribution);
+    long bytes = OVERHEAD_BYTES + Attribution.estimateBytes(attribution());
     for (Write write : writes) {
       bytes += Entry.heapBytes(write.key(), write.value());
     }

@@ -9,6 +9,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.Hold;
+import io.varve.model.history.Provenance;
 import io.varve.mvcc.gc.ErasureSurvey;
 import io.varve.mvcc.recovery.RestorePreparer;
 import io.varve.mvcc.recovery.WarningNames;
@@ -160,15 +161,7 @@ public final class ErasureReplay {
       upTo = ++lastAssigned;
       target.apply(
           new Commit(
-              upTo,
-              previous(),
-              timeMs,
-              null,
-              null,
-              List.of(),
-              List.of(),
-              List.copyOf(deletes),
-              why));
+              upTo, previous(), timeMs, new Provenance(null, null, why), List.copyOf(deletes)));
       deletes.clear();
     }
   }

@@ -12,6 +12,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
 import io.varve.model.api.Durability;
 import io.varve.model.api.StoreException;
+import io.varve.model.history.Provenance;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.Snapshot;
@@ -199,7 +200,7 @@ final class Committer implements AutoCloseable {
 
   private void commitAlone(CoordinationCommit rows) {
     var _ =
-        commit(new Attempt(CommitRequest.blind(WriteSet.NONE, List.of(), null, null), rows))
+        commit(new Attempt(CommitRequest.blind(WriteSet.NONE, List.of(), Provenance.NONE), rows))
             .await();
   }
 
@@ -274,7 +275,7 @@ final class Committer implements AutoCloseable {
     }
 
     void checkOwners() {
-      checkedOwners = owners.check(request.writes(), request.owner(), checkedOwners);
+      checkedOwners = owners.check(request.writes(), request.owner().name(), checkedOwners);
     }
 
     void lookUpGeneratedKeys() {
@@ -285,7 +286,7 @@ final class Committer implements AutoCloseable {
                 request.writes(),
                 Objects.requireNonNull(request.snapshot()),
                 highestKeys,
-                request.transactionId() != null);
+                request.provenance().transactionId() != null);
       }
     }
 
@@ -313,13 +314,7 @@ final class Committer implements AutoCloseable {
     }
 
     private @Nullable CommitTicket tryOrder(PreparedWrites prepared) throws InterruptedException {
-      return commits.commit(
-          request.transactionId(),
-          request.label(),
-          request.attribution(),
-          prepared,
-          this,
-          settings.commitTimeout());
+      return commits.commit(request.provenance(), prepared, this, settings.commitTimeout());
     }
 
     void check() {
@@ -356,7 +351,7 @@ final class Committer implements AutoCloseable {
       if (blocker != null || !precedesExpiries()) {
         return false;
       }
-      Runnable precondition = request.precondition();
+      Runnable precondition = request.owner().precondition();
       if (precondition != null) {
         precondition.run();
       }

@@ -15,9 +15,12 @@ import io.varve.model.ScanOptions;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.model.history.Attribution;
+import io.varve.model.history.Provenance;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.Snapshot;
+import io.varve.txn.CommitRequest.Owner;
+import io.varve.txn.event.PhaseTimes;
 import io.varve.txn.options.TransactionLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -203,7 +206,7 @@ public final class MirroredRangeManager {
       var resumed = IdempotencyRecord.of(resumedId(mirror), MirrorPosition.FOREVER, new byte[0]);
       var _ =
           committer
-              .commit(CommitRequest.blind(WriteSet.NONE, List.of(resumed), null, null))
+              .commit(CommitRequest.blind(WriteSet.NONE, List.of(resumed), Provenance.NONE))
               .await();
     }
   }
@@ -254,10 +257,10 @@ public final class MirroredRangeManager {
     if (after.whole() && (before == null || !before.whole())) {
       records.add(IdempotencyRecord.of(wholeId(mirror), MirrorPosition.FOREVER, new byte[0]));
     }
-    CommitRequest request =
-        CommitRequest.blind(changes, records, null, label)
-            .attributedTo(attribution)
-            .byOwner(OwnedRange.mirrorOwner(mirror), () -> requireAt(mirror, before));
+    var provenance = new Provenance(null, label, attribution);
+    var owner = new Owner(OwnedRange.mirrorOwner(mirror), () -> requireAt(mirror, before));
+    var request =
+        new CommitRequest(changes, records, provenance, null, null, owner, PhaseTimes.NONE, null);
     return committer.commit(request).requireOrdered();
   }
 

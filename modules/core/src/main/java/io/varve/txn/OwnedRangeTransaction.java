@@ -6,8 +6,11 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.ChangePage;
+import io.varve.model.history.Provenance;
 import io.varve.mvcc.read.Snapshot;
+import io.varve.txn.CommitRequest.Owner;
 import io.varve.txn.buffer.TransactionBuffer;
+import io.varve.txn.event.PhaseTimes;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -86,10 +89,15 @@ public final class OwnedRangeTransaction implements AutoCloseable {
     TransactionBuffer reads = new TransactionBuffer(transactions.limits(), true);
     reads.read(range);
     CommitRequest request =
-        CommitRequest.blind(writes, List.of(), null, label)
-            .dependingOn(reads, snapshot)
-            .attributedTo(attribution)
-            .byOwner(owner, null);
+        new CommitRequest(
+            writes,
+            List.of(),
+            new Provenance(null, label, attribution),
+            reads,
+            snapshot,
+            new Owner(owner, null),
+            PhaseTimes.NONE,
+            null);
     return committer.commit(request).requireOrdered();
   }
 

@@ -14,6 +14,7 @@ import io.varve.model.api.StoreException;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
+import io.varve.model.history.Provenance;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.Snapshot;
@@ -353,7 +354,7 @@ public final class StoreTransactionManager implements AutoCloseable {
         store,
         writes -> {
           var request =
-              CommitRequest.blind(writes, List.of(), null, label).attributedTo(attribution);
+              CommitRequest.blind(writes, List.of(), new Provenance(null, label, attribution));
           return retry.run(() -> committer.commit(request)).requireOrdered();
         },
         settings.batch(),
@@ -457,7 +458,7 @@ public final class StoreTransactionManager implements AutoCloseable {
    */
   public long dropIdempotencyRecords(Duration age, Predicate<byte[]> mayDrop) {
     var order = List.of(store.idempotency().newDropOrder(age));
-    var _ = committer.commit(CommitRequest.blind(WriteSet.NONE, order, null, null)).await();
+    var _ = committer.commit(CommitRequest.blind(WriteSet.NONE, order, Provenance.NONE)).await();
     var _ = store.flush();
     return store.expiries().continueDrop(mayDrop, Integer.MAX_VALUE);
   }

@@ -18,11 +18,13 @@ import io.varve.model.Value;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.model.history.Attribution;
+import io.varve.model.history.Provenance;
 import io.varve.model.history.RevertSummary;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.read.LatestVersionCheck;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.SnapshotDiff;
+import io.varve.txn.CommitRequest.Owner;
 import io.varve.txn.KeyReservations.Reservation;
 import io.varve.txn.append.GeneratedKeys;
 import io.varve.txn.buffer.OwnWritesScan;
@@ -466,13 +468,14 @@ public final class Transaction implements WriteView, AutoCloseable {
         dependOnWrittenKeysOnly();
       }
       phases = isTimed ? PhaseTimes.start(nanoTime) : PhaseTimes.NONE;
-      CommitRequest request =
-          CommitRequest.ofTransaction(
-                  writes, records, options, buffer, snapshot, phases, reservation)
-              .attributedTo(attribution);
-      if (ownedWrites != null && ownedWrites.writes().equals(writes)) {
-        request = request.byOwner(ownedWrites.owner(), null);
-      }
+      Owner owner =
+          ownedWrites != null && ownedWrites.writes().equals(writes)
+              ? new Owner(ownedWrites.owner(), null)
+              : Owner.NONE;
+      var provenance = new Provenance(options.id(), options.label(), attribution);
+      var request =
+          new CommitRequest(
+              writes, records, provenance, buffer, snapshot, owner, phases, reservation);
       return committer.commit(request).await();
     }
     if (buffer.hasWrites()) { // deletes of missing keys conflict as writes do
@@ -483,7 +486,9 @@ public final class Transaction implements WriteView, AutoCloseable {
     }
     if (!records.isEmpty()) {
       // In a commit of their own. After it, all that was read is visible: it was ordered earlier.
-      var request = CommitRequest.blind(WriteSet.NONE, records, options.id(), options.label());
+      var request =
+          CommitRequest.blind(
+              WriteSet.NONE, records, new Provenance(options.id(), options.label(), null));
       var _ = committer.commit(request).await();
     }
     return new CommitResult.Committed(snapshot.revision(), false);

@@ -13,6 +13,7 @@ import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.api.Durability;
 import io.varve.model.api.ErrorCode;
+import io.varve.model.history.Provenance;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.MvccListener;
@@ -114,7 +115,7 @@ final class CommitPipelineTest {
         };
     var writes = pipeline().prepare(WriteSet.of(List.of(put("a", "1"))), List.of());
 
-    assertThat(pipeline().commit(null, null, null, writes, refusing, TIMEOUT)).isNull();
+    assertThat(pipeline().commit(Provenance.NONE, writes, refusing, TIMEOUT)).isNull();
 
     assertThat(settled).as("it was never ordered").isEmpty();
     assertThat(pipeline().lastOrdered()).isZero();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.log.Commit;
+import io.varve.model.history.Provenance;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 @Tag("race")
 final class CommitTicketTest {
-  private final Commit commit = new Commit(1, 0, 0, null, null, List.of());
+  private final Commit commit = new Commit(1, 0, 0, Provenance.NONE, List.of());
 
   @Test
   void await_done() {

@@ -10,6 +10,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreFailure;
 import io.varve.model.api.ErrorCode;
+import io.varve.model.history.Provenance;
 import io.varve.mvcc.ManualClock;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -61,7 +62,7 @@ final class RevisionAllocatorTest {
   void next_withoutTheLock() {
     source.startAt(0, 0, 0);
 
-    assertThatIllegalStateException().isThrownBy(() -> source.next(null, null, null, NOTHING));
+    assertThatIllegalStateException().isThrownBy(() -> source.next(Provenance.NONE, NOTHING));
   }
 
   @Test
@@ -132,7 +133,7 @@ final class RevisionAllocatorTest {
   private Commit next() {
     commitLock.lock();
     try {
-      Commit commit = source.next(null, null, null, NOTHING);
+      Commit commit = source.next(Provenance.NONE, NOTHING);
       source.committed(commit);
       return commit;
     } finally {

@@ -5,6 +5,7 @@ import io.varve.log.segment.LogSettings;
 import io.varve.model.Key;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
+import io.varve.model.history.Provenance;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,8 +43,7 @@ public final class TestLog {
         revision,
         previous,
         revision * 10,
-        "t" + revision,
-        null,
+        new Provenance("t" + revision, null, null),
         List.of(new Write(Key.of("key-" + revision), value)));
   }
 

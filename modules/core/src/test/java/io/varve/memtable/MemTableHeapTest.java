@@ -6,6 +6,7 @@ import io.varve.log.Commit;
 import io.varve.log.Write;
 import io.varve.model.Key;
 import io.varve.model.Value;
+import io.varve.model.history.Provenance;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -99,7 +100,7 @@ final class MemTableHeapTest {
           commit.add(new Write(key((done + w) % keys), Value.wrap(new byte[valueBytes], null)));
         }
         memTable.apply(
-            new Commit(revision, revision - 1, revision, null, null, List.copyOf(commit)));
+            new Commit(revision, revision - 1, revision, Provenance.NONE, List.copyOf(commit)));
       }
       memTable.runs();
       return memTable;

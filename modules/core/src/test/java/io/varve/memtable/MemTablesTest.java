@@ -13,6 +13,7 @@ import io.varve.log.Write;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Value;
+import io.varve.model.history.Provenance;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -234,7 +235,9 @@ final class MemTablesTest {
           looking[0] = false;
         };
 
-    apply(new Commit(2, 1, 20, null, null, watched(List.of(put("b", "2"), put("c", "2")), look)));
+    apply(
+        new Commit(
+            2, 1, 20, Provenance.NONE, watched(List.of(put("b", "2"), put("c", "2")), look)));
 
     assertThat(looked[0]).isGreaterThan(3);
     assertThat(memTables.newestAbove(B, 1)).isEqualTo(2);

@@ -13,6 +13,7 @@ import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
 import io.varve.model.api.StoreException;
 import io.varve.model.history.Attribution;
+import io.varve.model.history.Provenance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,9 +76,7 @@ public final class StoreCommits {
           store
               .commits()
               .commit(
-                  id,
-                  label,
-                  attribution,
+                  new Provenance(id, label, attribution),
                   store.commits().prepare(changes, records),
                   CommitCallbacks.BLIND,
                   TIMEOUT);

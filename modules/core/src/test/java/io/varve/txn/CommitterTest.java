@@ -22,6 +22,7 @@ import io.varve.model.Value;
 import io.varve.model.api.Durability;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
+import io.varve.model.history.Provenance;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccListener;
 import io.varve.storage.InMemoryStorageService;
@@ -427,9 +428,7 @@ final class CommitterTest {
               WriteSet.of(List.of(new Write(Key.of("k"), Value.of("first")))), List.of());
       CommitTicket ticket =
           commits.commit(
-              null,
-              null,
-              null,
+              Provenance.NONE,
               first,
               () -> { // under the lock
                 Thread thread = Thread.ofPlatform().start(commit);

@@ -17,6 +17,7 @@ import io.varve.model.ScanOptions;
 import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.model.api.Durability;
+import io.varve.model.history.Provenance;
 import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
@@ -232,7 +233,7 @@ public final class ControlledManager implements AutoCloseable {
   private void passCommitLock() {
     PreparedWrites none = store.commits().prepare(WriteSet.NONE, List.of());
     try {
-      assertThat(store.commits().commit(null, null, null, none, () -> false, Duration.ofMinutes(1)))
+      assertThat(store.commits().commit(Provenance.NONE, none, () -> false, Duration.ofMinutes(1)))
           .isNull();
     } catch (InterruptedException e) {
       throw new AssertionError(e);

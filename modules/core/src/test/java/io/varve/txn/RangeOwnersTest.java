@@ -12,6 +12,7 @@ import io.varve.model.StoreFailure;
 import io.varve.model.Value;
 import io.varve.model.api.Durability;
 import io.varve.model.api.ErrorCode;
+import io.varve.model.history.Provenance;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.txn.event.PhaseTimes;
 import io.varve.txn.event.TransactionListener;
@@ -66,7 +67,14 @@ final class RangeOwnersTest {
               });
       var request =
           new CommitRequest(
-              WRITES, List.of(), null, null, null, null, null, null, null, phases, null);
+              WRITES,
+              List.of(),
+              Provenance.NONE,
+              null,
+              null,
+              CommitRequest.Owner.NONE,
+              phases,
+              null);
 
       StoreFailure.expect(ErrorCode.RANGE_IS_MIRRORED, () -> committer.commit(request));
       assertThat(fixture.get("r/k")).isNull();

@@ -8,6 +8,7 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.StoreErrors;
 import io.varve.model.history.Attribution;
+import io.varve.model.history.Provenance;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -81,7 +82,9 @@ public final class LogRecordCodec {
   }
 
   private static int commitSize(Commit commit) {
-    int size = sized(utf8(commit.transactionId()).length) + sized(utf8(commit.label()).length);
+    Provenance provenance = commit.provenance();
+    int size =
+        sized(utf8(provenance.transactionId()).length) + sized(utf8(provenance.label()).length);
     Attribution attribution = commit.attribution();
     if (attribution != null) {
       size += sized(utf8(attribution.author()).length) + sized(utf8(attribution.message()).length);
@@ -114,8 +117,8 @@ public final class LogRecordCodec {
       putSized(target, utf8(attribution.author()));
       putSized(target, utf8(attribution.message()));
     }
-    putSized(target, utf8(commit.transactionId()));
-    putSized(target, utf8(commit.label()));
+    putSized(target, utf8(commit.provenance().transactionId()));
+    putSized(target, utf8(commit.provenance().label()));
     Varints.put(target, IdempotencyRecordCodec.size(commit.idempotencyRecords()));
     IdempotencyRecordCodec.write(target, commit.idempotencyRecords());
     if (!commit.deletedRanges().isEmpty()) {
@@ -208,12 +211,10 @@ public final class LogRecordCodec {
         head.revision,
         head.previous,
         head.timeMs,
-        id,
-        label,
+        new Provenance(id, label, attribution),
         idempotencyRecords,
         ranges,
         writes,
-        attribution,
         kind == head.kind ? List.of() : operations(record));
   }
 

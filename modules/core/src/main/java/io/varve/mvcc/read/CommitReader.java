@@ -270,8 +270,8 @@ public final class CommitReader {
     return new CommitRecord(
         revision,
         Instant.ofEpochMilli(commit.timeMs()),
-        isHidden ? null : commit.transactionId(),
-        isHidden ? null : commit.label(),
+        isHidden ? null : commit.provenance().transactionId(),
+        isHidden ? null : commit.provenance().label(),
         isHidden ? null : commit.attribution(),
         deletedRanges,
         writes.stream().limit(maxWrites).toList(),

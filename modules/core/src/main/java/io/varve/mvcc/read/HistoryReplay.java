@@ -12,6 +12,7 @@ import io.varve.model.api.StoreException;
 import io.varve.model.history.Change;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
+import io.varve.model.history.Provenance;
 import io.varve.mvcc.index.IndexReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -181,12 +182,8 @@ final class HistoryReplay {
             revision,
             snapshots.revisionBefore(revision),
             version.time().toEpochMilli(),
-            null,
-            null,
-            List.of(),
-            List.of(),
-            new ArrayList<>(1),
-            version.attribution());
+            new Provenance(null, null, version.attribution()),
+            new ArrayList<>(1));
     bytesLeft -= commit.heapBytes();
     return commit;
   }

@@ -101,7 +101,7 @@ public final class ConflictDetector {
             kind,
             new Revision(snapshot),
             new Revision(revision),
-            other == null ? null : other.transactionId(),
-            other == null ? null : other.label()));
+            other == null ? null : other.provenance().transactionId(),
+            other == null ? null : other.provenance().label()));
   }
 }

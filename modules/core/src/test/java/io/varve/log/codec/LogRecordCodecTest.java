@@ -16,6 +16,7 @@ import io.varve.model.Value;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.model.history.Attribution;
+import io.varve.model.history.Provenance;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,8 +38,7 @@ final class LogRecordCodecTest {
           258,
           255,
           1_700_000_000_000L,
-          "t1",
-          "ü",
+          new Provenance("t1", "ü", null),
           List.of(
               new Write(Key.of("a"), Value.of("xy")),
               new Write(Key.wrap(new byte[] {0, (byte) 0xFF}), null),
@@ -67,8 +67,7 @@ final class LogRecordCodecTest {
           258,
           255,
           1_700_000_000_000L,
-          "t1",
-          null,
+          new Provenance("t1", null, null),
           List.of(
               new IdempotencyRecord(
                   new IdempotencyId(0x0102030405060708L, 0x1112131415161718L),
@@ -76,7 +75,8 @@ final class LogRecordCodecTest {
                   new byte[] {'o', 'k'}),
               new IdempotencyRecord(new IdempotencyId(0, 1), 1, new byte[0])),
           List.of(),
-          List.of(new Write(Key.of("a"), null)));
+          List.of(new Write(Key.of("a"), null)),
+          List.of());
 
   private static final String RECORD_WITH_IDEMPOTENCY_RECORDS =
       "01" // a commit
@@ -131,12 +131,12 @@ final class LogRecordCodecTest {
         commit.revision(),
         commit.previous(),
         commit.timeMs(),
-        commit.transactionId(),
-        commit.label(),
+        new Provenance(
+            commit.provenance().transactionId(), commit.provenance().label(), attribution),
         commit.idempotencyRecords(),
         commit.deletedRanges(),
         commit.writes(),
-        attribution);
+        List.of());
   }
 
   private static final Commit WITH_RANGES =
@@ -144,15 +144,15 @@ final class LogRecordCodecTest {
           258,
           255,
           1_700_000_000_000L,
-          "t1",
-          null,
+          new Provenance("t1", null, null),
           List.of(),
           List.of(
               new KeyRange(Key.of("a"), Key.of("b")),
               new KeyRange(null, Key.of("c")),
               new KeyRange(Key.of("d"), null),
               KeyRange.ALL),
-          List.of(new Write(Key.of("a"), null)));
+          List.of(new Write(Key.of("a"), null)),
+          List.of());
 
   private static final String RECORD_WITH_RANGES =
       "05" // a commit that deletes ranges
@@ -200,9 +200,9 @@ final class LogRecordCodecTest {
             258,
             255,
             5,
-            null,
-            null,
+            Provenance.NONE,
             WITH_IDEMPOTENCY_RECORDS.idempotencyRecords(),
+            List.of(),
             List.of(),
             List.of());
 
@@ -232,7 +232,7 @@ final class LogRecordCodecTest {
 
   @Test
   void encode_withoutNamesOrWrites() {
-    Commit commit = new Commit(1, 0, 5, null, null, List.of());
+    Commit commit = new Commit(1, 0, 5, Provenance.NONE, List.of());
     byte[] record = encode(commit);
 
     assertThat(HexFormat.of().formatHex(record)).isEqualTo("0100000000000000050100000000");
@@ -301,7 +301,9 @@ final class LogRecordCodecTest {
       for (int w = random.nextInt(5); w > 0; w--) {
         writes.add(new Write(Key.wrap(RandomBytes.key(random, 200)), value(random)));
       }
-      Commit commit = new Commit(revision, previous, random.nextLong(), "id" + i, null, writes);
+      Commit commit =
+          new Commit(
+              revision, previous, random.nextLong(), new Provenance("id" + i, null, null), writes);
       assertThat(decode(revision, encode(commit))).isEqualTo(commit);
     }
   }

@@ -5,6 +5,7 @@ import io.varve.log.LogRecord;
 import io.varve.log.Write;
 import io.varve.model.Key;
 import io.varve.model.Value;
+import io.varve.model.history.Provenance;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -28,7 +29,12 @@ public final class TestCommits {
   }
 
   public static Commit commitAt(long revision, long timeMs, Write... writes) {
-    return new Commit(revision, revision - 1, timeMs, "t" + revision, null, List.of(writes));
+    return new Commit(
+        revision,
+        revision - 1,
+        timeMs,
+        new Provenance("t" + revision, null, null),
+        List.of(writes));
   }
 
   /** Returns the bytes of a record, without its revision. */

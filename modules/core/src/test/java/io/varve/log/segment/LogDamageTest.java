@@ -17,6 +17,7 @@ import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
+import io.varve.model.history.Provenance;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -345,7 +346,7 @@ final class LogDamageTest {
     Write write = new Write(Key.of("key"), Value.of("a value without zeros"));
     for (long revision = 1; revision <= 2; revision++) {
       TestLog.append(
-          log, List.of(new Commit(revision, revision - 1, 1, null, null, List.of(write))));
+          log, List.of(new Commit(revision, revision - 1, 1, Provenance.NONE, List.of(write))));
     }
     flipped.kill();
     ModelDisk zeroed = flipped.copy(random);

@@ -7,6 +7,7 @@ import io.varve.memtable.MemTable;
 import io.varve.memtable.TestMemTables;
 import io.varve.model.StoreFailure;
 import io.varve.model.api.ErrorCode;
+import io.varve.model.history.Provenance;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageBatch;
@@ -264,7 +265,7 @@ final class TimeIndexTest {
   }
 
   private Commit commit(long revision, long timeMs) {
-    Commit commit = new Commit(revision, previous, timeMs, null, null, List.of());
+    Commit commit = new Commit(revision, previous, timeMs, Provenance.NONE, List.of());
     previous = revision;
     return commit;
   }
