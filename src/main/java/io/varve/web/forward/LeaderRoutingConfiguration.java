@@ -16,23 +16,24 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnBooleanProperty("varve.cluster.enabled")
 final class LeaderRoutingConfiguration {
   @Bean
-  RequestForwarder forwarder(ClusterNode node, ForwardingTlsSettings http) {
-    return new RequestForwarder(node.nodeId(), http, RequestForwarder.TIMEOUT);
+  MemberConnections memberConnections(ClusterNode node, ForwardingTlsSettings http) {
+    return new MemberConnections(node.nodeId(), http);
   }
 
   @Bean
   LeaderRoutingFilter leaderRoutingFilter(
       ClusterNode node,
-      RequestForwarder forwarder,
+      MemberConnections connections,
       MvccTransactionManager transactions,
       DataCallRouter router) {
+    var forwarder = new RequestForwarder(node.nodeId(), connections, RequestForwarder.TIMEOUT);
     return new LeaderRoutingFilter(node, transactions, forwarder, router);
   }
 
   @Bean
   ApplicationListener<WebServerInitializedEvent> forwardingStart(
       ClusterNode node,
-      RequestForwarder forwarder,
+      MemberConnections connections,
       ForwardedCallFilters filters,
       ServletContext context) {
     return event -> {
@@ -40,8 +41,8 @@ final class LeaderRoutingConfiguration {
         int port = event.getWebServer().getPort();
         node.forwarding()
             .serve(ForwardRequest.KindCase.HTTP, new ForwardedCallHandler(filters, context));
-        forwarder.warmUp(port);
-        node.onHttpStarted(port, forwarder::processAt);
+        connections.warmUp(port);
+        node.onHttpStarted(port, connections::processAt);
       }
     };
   }

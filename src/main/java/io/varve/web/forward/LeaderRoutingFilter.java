@@ -1,6 +1,7 @@
 package io.varve.web.forward;
 
 import io.varve.cluster.ClusterNode;
+import io.varve.cluster.model.LeaderWait;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
 import io.varve.evm.Chain;
@@ -46,13 +47,8 @@ public final class LeaderRoutingFilter implements ApiFilter {
   /** How long to wait for a revision before the request is forwarded to the leader. */
   private static final Duration REVISION_TIMEOUT = Duration.ofSeconds(1);
 
-  /** How long to wait for a leader. This is longer than an election takes. */
-  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
-
   /** A short wait for a failed node, which recovers either at once or only with its disk. */
   private static final Duration OUT_OF_SERVICE_TIMEOUT = Duration.ofSeconds(1);
-
-  private static final long POLL_INTERVAL_MS = 20;
 
   private final ClusterNode node;
   private final MvccTransactionManager transactions;
@@ -90,7 +86,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
   /** Returns true if this node must serve the request, or false if another node has served it. */
   private boolean route(ApiRequest request, HttpServletResponse response)
       throws IOException, InterruptedException {
-    long startedNanos = System.nanoTime();
+    LeaderWait wait = LeaderWait.begin();
     if (request.area() == RawRequestPath.Area.HEALTH
         && request.getHeader(ForwardingHeaders.PROBE) != null) {
       response.setHeader(ForwardingHeaders.PROCESS, node.processId());
@@ -101,7 +97,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
       boolean isPlain = request.getRequestURI().chars().noneMatch(c -> c == '%' || c == ';');
       return isPlain
           || request.area() != RawRequestPath.Area.OTHER
-          || forwardIfNeeded(request, response, Placement.DEFAULT, startedNanos);
+          || forwardIfNeeded(request, response, Placement.DEFAULT, wait);
     }
     Placement placement =
         SharedRequestFilter.serves(request) ? Placement.DATA_CALL : router.placementOf(request);
@@ -113,30 +109,30 @@ public final class LeaderRoutingFilter implements ApiFilter {
     }
     switch (placement.node()) {
       case LOCAL -> {}
-      case LOCAL_CURRENT -> awaitCurrent(startedNanos);
-      case LEADER_DIRECTLY -> requireLeader(startedNanos);
+      case LOCAL_CURRENT -> awaitCurrent(wait);
+      case LEADER_DIRECTLY -> requireLeader(wait);
       case LEADER, ANY_CURRENT -> {
-        return forwardIfNeeded(request, response, placement, startedNanos);
+        return forwardIfNeeded(request, response, placement, wait);
       }
     }
     return true;
   }
 
   /** Requires this node to be the leader, because a WebSocket cannot be forwarded. */
-  private void requireLeader(long startedNanos) throws InterruptedException {
+  private void requireLeader(LeaderWait wait) throws InterruptedException {
     while (!node.awaitCurrentAsLeader()) {
       Member leader = node.leader();
       if (leader != null && !leader.id().equals(node.nodeId())) {
         throw StoreErrors.unavailable(
             "Only the leader serves a WebSocket. Connect to node " + leader.id() + ".");
       }
-      pause(startedNanos);
+      pause(wait);
     }
   }
 
-  private void awaitCurrent(long startedNanos) throws InterruptedException {
+  private void awaitCurrent(LeaderWait wait) throws InterruptedException {
     while (!node.awaitCurrent()) {
-      pause(startedNanos);
+      pause(wait);
     }
   }
 
@@ -189,16 +185,16 @@ public final class LeaderRoutingFilter implements ApiFilter {
    * itself, or false after the leader's response has been sent.
    */
   private boolean forwardIfNeeded(
-      ApiRequest request, HttpServletResponse response, Placement placement, long startedNanos)
+      ApiRequest request, HttpServletResponse response, Placement placement, LeaderWait wait)
       throws IOException, InterruptedException {
-    RequestForwarder.ForwardedRequest forwarded = null;
+    ForwardedRequest forwarded = null;
     while (true) {
       if (isServedLocally(placement.node() == ServedBy.Node.ANY_CURRENT)) {
         return true;
       }
       if (request.getHeader(ForwardingHeaders.FORWARDED_BY) != null) {
-        if (node.isAboutToLead() && !isOverdue(startedNanos)) {
-          Thread.sleep(POLL_INTERVAL_MS); // repeated requests would slow the new leader down
+        if (node.isAboutToLead() && !isOverdue(wait)) {
+          Thread.sleep(LeaderWait.MIN_PAUSE); // repeated requests would slow the new leader down
           continue;
         }
         response.setHeader(
@@ -210,30 +206,29 @@ public final class LeaderRoutingFilter implements ApiFilter {
         request.caller().markAuthorized(); // the leader asks what the caller may do
         forwarded =
             forwarded == null
-                ? forwarder.accept(request, placement.forwarding(), startedNanos)
+                ? forwarder.accept(request, placement.forwarding(), wait.startedNanos())
                 : forwarded;
         if (send(forwarded, leader, response)) {
           return false;
         }
         String obstacle = forwarded.obstacle();
-        if (obstacle != null && isOverdue(startedNanos)) {
+        if (obstacle != null && isOverdue(wait)) {
           throw StoreErrors.unavailable(
               "The request was not sent, because this node cannot reach the leader %s (%s). Try another node, and check varve member ls."
                   .formatted(leader.id(), obstacle));
         }
       }
-      pause(startedNanos);
+      pause(wait);
     }
   }
 
-  private boolean send(
-      RequestForwarder.ForwardedRequest request, Member leader, HttpServletResponse response)
+  private boolean send(ForwardedRequest request, Member leader, HttpServletResponse response)
       throws IOException, InterruptedException {
     BooleanSupplier isLeader = () -> leader.equals(node.leader());
     boolean isShared = request.canShare() && node.takesHttpCalls(leader.id());
     return isShared
         ? new SharedForwarding(node, request, isLeader).sendTo(leader, response)
-        : request.sendTo(leader, response, isLeader);
+        : forwarder.send(request, leader, response, isLeader);
   }
 
   /** A follower with a wrong clock would hide keys that have not expired, or show expired keys. */
@@ -247,21 +242,21 @@ public final class LeaderRoutingFilter implements ApiFilter {
    * Waits before the next attempt. Throws {@code STORE_UNAVAILABLE} if no time is left, or if this
    * node is forming the cluster, which takes as long as copying its store to the other nodes.
    */
-  private void pause(long startedNanos) throws InterruptedException {
-    if (node.isFormingCluster() || isOverdue(startedNanos)) {
+  private void pause(LeaderWait wait) throws InterruptedException {
+    if (node.isFormingCluster() || isOverdue(wait)) {
       throw unavailable();
     }
-    long waitedMs = Duration.ofNanos(System.nanoTime() - startedNanos).toMillis();
-    Thread.sleep(Math.max(POLL_INTERVAL_MS, waitedMs / 20));
+    Thread.sleep(wait.nextPause());
   }
 
   /**
    * Whether a request should wait no longer. Behind a load balancer, a node that is cut off still
    * gets requests.
    */
-  private boolean isOverdue(long startedNanos) {
-    Duration timeout = node.state().isOutOfService() ? OUT_OF_SERVICE_TIMEOUT : LEADER_TIMEOUT;
-    return node.isCutOff() || System.nanoTime() - startedNanos >= timeout.toNanos();
+  private boolean isOverdue(LeaderWait wait) {
+    return node.isCutOff()
+        || wait.isOverdue()
+        || (node.state().isOutOfService() && wait.elapsed().compareTo(OUT_OF_SERVICE_TIMEOUT) >= 0);
   }
 
   private StoreException unavailable() {

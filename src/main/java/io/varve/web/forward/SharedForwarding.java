@@ -1,6 +1,7 @@
 package io.varve.web.forward;
 
 import io.varve.cluster.ClusterNode;
+import io.varve.cluster.model.LeaderWait;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.peer.ForwardedCall;
 import io.varve.cluster.proto.ForwardRequest;
@@ -26,8 +27,7 @@ import org.springframework.http.HttpHeaders;
  * @param isLeader whether the called node may still be the leader; if not, the wait for its
  *     response ends
  */
-record SharedForwarding(
-    ClusterNode node, RequestForwarder.ForwardedRequest request, BooleanSupplier isLeader) {
+record SharedForwarding(ClusterNode node, ForwardedRequest request, BooleanSupplier isLeader) {
   private static final String NOT_SENT = "no connection to its cluster port";
 
   /**
@@ -37,7 +37,8 @@ record SharedForwarding(
       throws IOException, InterruptedException {
     request.setObstacle(null);
     try (ForwardedCall call =
-        node.forward(leader.id(), ForwardRequest.newBuilder().setHttp(request.toCall()))) {
+        node.forward(
+            leader.id(), ForwardRequest.newBuilder().setHttp(request.toCall(node.nodeId())))) {
       ForwardResponse first = awaitFirst(call);
       if (first == null
           || first.getHeadersList().stream()
@@ -60,8 +61,10 @@ record SharedForwarding(
   /** Returns null if there is no response, and the call has had no effect. */
   private @Nullable ForwardResponse awaitFirst(ForwardedCall call) throws InterruptedException {
     try {
-      return RequestForwarder.await(
-          call.part(), () -> isLeader.getAsBoolean() && !request.isOverdue());
+      return LeaderWait.forResponse(
+          call.part(),
+          RequestForwarder.POLL_INTERVAL_MS,
+          () -> isLeader.getAsBoolean() && !request.isOverdue());
     } catch (IOException e) {
       if (e instanceof ConnectException || call.withdraw()) {
         request.setObstacle(NOT_SENT);
@@ -97,8 +100,10 @@ record SharedForwarding(
       client.flush();
       long deadlineNanos = System.nanoTime() + RequestForwarder.TIMEOUT.toNanos();
       part =
-          RequestForwarder.await(
-              call.part(), () -> isLeader.getAsBoolean() && System.nanoTime() - deadlineNanos < 0);
+          LeaderWait.forResponse(
+              call.part(),
+              RequestForwarder.POLL_INTERVAL_MS,
+              () -> isLeader.getAsBoolean() && System.nanoTime() - deadlineNanos < 0);
     }
     part.getBody().writeTo(client);
   }

@@ -47,7 +47,8 @@ import org.springframework.mock.web.MockHttpServletResponse;
 @Timeout(60)
 final class RequestForwarderTest {
   private final RequestForwarder forwarder =
-      new RequestForwarder("n1", new ForwardingTlsSettings(null), Duration.ofHours(1));
+      new RequestForwarder(
+          "n1", new MemberConnections("n1", new ForwardingTlsSettings(null)), Duration.ofHours(1));
   private final MockHttpServletResponse response = new MockHttpServletResponse();
 
   private static ServerSocket listen() throws IOException {
@@ -66,7 +67,7 @@ final class RequestForwarderTest {
   @Test
   void warmUp_sendsAProbe_andDoesNotWaitForIt() throws IOException {
     try (ServerSocket node = listen()) {
-      forwarder.warmUp(node.getLocalPort());
+      new MemberConnections("n1", new ForwardingTlsSettings(null)).warmUp(node.getLocalPort());
 
       try (var connection = node.accept()) {
         assertThat(connection.getInputStream().readNBytes(11))
@@ -91,12 +92,15 @@ final class RequestForwarderTest {
   @ValueSource(strings = {"Idempotency-Key", "Content-Type", "If-Match"})
   void headerThatWouldArriveChanged_isRefused(String name) throws IOException {
     RequestForwarder hasty =
-        new RequestForwarder("n1", new ForwardingTlsSettings(null), Duration.ofMillis(1));
+        new RequestForwarder(
+            "n1",
+            new MemberConnections("n1", new ForwardingTlsSettings(null)),
+            Duration.ofMillis(1));
     var request = new MockHttpServletRequest("DELETE", "/v1/kv/k");
     request.addHeader(name, "bestellung-ä");
     try (ServerSocket node = listen()) {
       var forwarded = hasty.accept(wrap(request), Forwarding.SEPARATE, System.nanoTime());
-      assertThatThrownBy(() -> forwarded.sendTo(member(node), response, () -> true))
+      assertThatThrownBy(() -> hasty.send(forwarded, member(node), response, () -> true))
           .hasMessageContaining("only printable ASCII");
     }
   }
@@ -123,10 +127,11 @@ final class RequestForwarderTest {
           }
         };
     try (ServerSocket node = listen()) {
-      RequestForwarder.ForwardedRequest forwarded =
+      ForwardedRequest forwarded =
           forwarder.accept(wrap(put), Forwarding.SEPARATE, System.nanoTime());
       StoreFailure.expect(
-          ErrorCode.REQUEST_TIMEOUT, () -> forwarded.sendTo(member(node), response, () -> true));
+          ErrorCode.REQUEST_TIMEOUT,
+          () -> forwarder.send(forwarded, member(node), response, () -> true));
     }
   }
 
@@ -142,7 +147,8 @@ final class RequestForwarderTest {
               Forwarding.SEPARATE,
               System.nanoTime());
       assertThatThrownBy(
-              () -> forwarded.sendTo(member(node), response, () -> !response.isCommitted()))
+              () ->
+                  forwarder.send(forwarded, member(node), response, () -> !response.isCommitted()))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("the leader timed out or changed");
       assertThat(response.getContentAsString()).isEqualTo("half");
@@ -163,7 +169,8 @@ final class RequestForwarderTest {
               System.nanoTime());
 
       assertThatThrownBy(
-              () -> write.sendTo(member(node), response, () -> response.getStatus() != 201))
+              () ->
+                  forwarder.send(write, member(node), response, () -> response.getStatus() != 201))
           .isInstanceOf(CloseNowException.class);
 
       assertThat(response.isCommitted()).isTrue();
@@ -176,28 +183,34 @@ final class RequestForwarderTest {
   @Test
   void deadline_endsAWriteWithAnUnknownOutcome_andLetsAReadBeSentAgain() throws IOException {
     RequestForwarder hasty =
-        new RequestForwarder("n1", new ForwardingTlsSettings(null), Duration.ofMillis(1));
+        new RequestForwarder(
+            "n1",
+            new MemberConnections("n1", new ForwardingTlsSettings(null)),
+            Duration.ofMillis(1));
     try (ServerSocket node = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       var write =
           hasty.accept(
               wrap(new MockHttpServletRequest("DELETE", "/v1/kv/k")),
               Forwarding.SEPARATE,
               System.nanoTime());
-      assertThatThrownBy(() -> write.sendTo(member(node), response, () -> true))
+      assertThatThrownBy(() -> hasty.send(write, member(node), response, () -> true))
           .hasMessage(TransactionErrors.unknownOutcome(new IOException()).getMessage());
       var read =
           hasty.accept(
               wrap(new MockHttpServletRequest("GET", "/v1/kv/k")),
               Forwarding.SEPARATE,
               System.nanoTime());
-      assertThat(read.sendTo(member(node), response, () -> true)).isFalse();
+      assertThat(hasty.send(read, member(node), response, () -> true)).isFalse();
     }
   }
 
   @Test
   void deadline_endsAResponseThatFallsSilent() throws IOException {
     RequestForwarder hasty =
-        new RequestForwarder("n1", new ForwardingTlsSettings(null), Duration.ofMillis(1));
+        new RequestForwarder(
+            "n1",
+            new MemberConnections("n1", new ForwardingTlsSettings(null)),
+            Duration.ofMillis(1));
     try (ServerSocket node = listen()) {
       CompletableFuture<Socket> connection =
           CompletableFuture.supplyAsync(() -> respondInPart(node));
@@ -207,7 +220,7 @@ final class RequestForwarderTest {
               wrap(new MockHttpServletRequest("GET", "/v1/entries")),
               Forwarding.SEPARATE,
               arrivesLater);
-      assertThatThrownBy(() -> read.sendTo(member(node), response, () -> true))
+      assertThatThrownBy(() -> hasty.send(read, member(node), response, () -> true))
           .hasMessageContaining("the leader timed out or changed");
       connection.join().close();
     }
@@ -217,14 +230,16 @@ final class RequestForwarderTest {
   void writeToALeaderThatHangsInTheHandshake_canBeSentAgain() throws Exception {
     var encrypted =
         new RequestForwarder(
-            "n1", new ForwardingTlsSettings(SSLContext.getDefault()), Duration.ofHours(1));
+            "n1",
+            new MemberConnections("n1", new ForwardingTlsSettings(SSLContext.getDefault())),
+            Duration.ofHours(1));
     var put = new MockHttpServletRequest("PUT", "/v1/kv/k");
     put.setContent(new byte[1]);
 
     try (ServerSocket node = listen()) {
       var write = encrypted.accept(wrap(put), Forwarding.SEPARATE, System.nanoTime());
 
-      assertThat(write.sendTo(member(node), response, () -> false)).isFalse();
+      assertThat(encrypted.send(write, member(node), response, () -> false)).isFalse();
       assertThat(write.obstacle()).isEqualTo("no connection");
     }
   }
@@ -234,7 +249,9 @@ final class RequestForwarderTest {
     TestCertificate stranger = TestCertificate.make(directory, "stranger");
     var encrypted =
         new RequestForwarder(
-            "n1", new ForwardingTlsSettings(SSLContext.getDefault()), Duration.ofHours(1));
+            "n1",
+            new MemberConnections("n1", new ForwardingTlsSettings(SSLContext.getDefault())),
+            Duration.ofHours(1));
 
     try (ServerSocket node =
         TestCertificate.client(stranger, stranger)
@@ -247,7 +264,7 @@ final class RequestForwarderTest {
               Forwarding.SEPARATE,
               System.nanoTime());
 
-      assertThat(write.sendTo(member(node), response, () -> true)).isFalse();
+      assertThat(encrypted.send(write, member(node), response, () -> true)).isFalse();
       assertThat(write.obstacle()).isNotNull();
       assertThatThrownBy(served::join).isInstanceOf(CompletionException.class);
     }

@@ -21,7 +21,7 @@ final class Call implements RequestContext {
   /** How often a call that waits checks whether it must end. */
   private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
-  private static final long RETRY_NANOS = Duration.ofMillis(20).toNanos();
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(20);
 
   /** How long a call without valid credentials may take to send its request. */
   private static final long UNAUTHENTICATED_NANOS = Duration.ofSeconds(10).toNanos();
@@ -142,7 +142,11 @@ final class Call implements RequestContext {
 
   /** Waits briefly before another attempt. A signal does not end this wait, and is not lost. */
   void pause() {
-    LockSupport.parkNanos(RETRY_NANOS);
+    pause(RETRY_PAUSE);
+  }
+
+  void pause(Duration duration) {
+    LockSupport.parkNanos(duration.toNanos());
     requireLive();
   }
 

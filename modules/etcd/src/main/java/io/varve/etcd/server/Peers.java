@@ -10,18 +10,16 @@ import io.varve.etcd.api.ResponseHeader;
 import io.varve.etcd.model.Credentials;
 import io.varve.etcd.model.EtcdError;
 import io.varve.etcd.model.EtcdException;
+import io.varve.etcd.node.LeaderCalls;
 import io.varve.etcd.node.Node;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** The calls of this node to the other members of its cluster. Thread-safe. */
 final class Peers {
@@ -31,14 +29,7 @@ final class Peers {
   /** Asks a member for the URL of its gRPC port. */
   static final String CLIENT_URL = "varvepb.Peer/ClientUrl";
 
-  private static final long POLL_MS = 100;
   private static final long QUERY_TIMEOUT_MS = 1000;
-
-  /**
-   * How long to wait for the response of a former leader, which still responds after it has handed
-   * over its leadership.
-   */
-  private static final long FORMER_LEADER_NANOS = Duration.ofMillis(500).toNanos();
 
   private final Node node;
 
@@ -62,7 +53,7 @@ final class Peers {
     PeerRequest forwarded = encode(method, request, call.exchange().credentials());
     PeerResponse response;
     try {
-      response = await(node.send(leader, forwarded.toByteArray()), leader);
+      response = PeerResponse.parseFrom(LeaderCalls.ask(node, leader, forwarded.toByteArray()));
     } catch (ConnectException _) {
       throw EtcdError.NO_LEADER.exception();
     } catch (IOException _) {
@@ -84,30 +75,6 @@ final class Peers {
     return method == Method.LEASE_KEEP_ALIVE
         || method == Method.LEASE_TIME_TO_LIVE
         || method == Method.LEASE_LEASES;
-  }
-
-  private PeerResponse await(CompletableFuture<byte[]> response, long leader) throws IOException {
-    long ledNanos = System.nanoTime();
-    try {
-      while (true) {
-        try {
-          return PeerResponse.parseFrom(response.get(POLL_MS, TimeUnit.MILLISECONDS));
-        } catch (TimeoutException e) {
-          if (node.leaderId() == leader) {
-            ledNanos = System.nanoTime();
-          } else if (System.nanoTime() - ledNanos > FORMER_LEADER_NANOS) {
-            throw new IOException(e);
-          }
-        }
-      }
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof IOException cause ? cause : new IOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException(e);
-    } finally {
-      response.cancel(false);
-    }
   }
 
   private static PeerRequest encode(Method method, Message request, Credentials credentials) {

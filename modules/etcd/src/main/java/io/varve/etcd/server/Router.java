@@ -22,9 +22,9 @@ import io.varve.etcd.model.EtcdError;
 import io.varve.etcd.model.EtcdException;
 import io.varve.etcd.model.EtcdSettings;
 import io.varve.etcd.node.Backend;
+import io.varve.etcd.node.LeaderCalls;
 import io.varve.etcd.node.Node;
 import io.varve.etcd.store.SessionStore;
-import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -35,9 +35,6 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 final class Router {
-  /** How long to wait for a leader. This is longer than an election takes. */
-  private static final long LEADER_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
-
   private final Backend backend;
   private final Node node;
   private final Keyspaces keyspaces;
@@ -172,17 +169,11 @@ final class Router {
   }
 
   private static <T> T retry(Call call, Supplier<T> attempt) {
-    long startedNanos = System.nanoTime();
-    while (true) {
-      call.heap().reset();
-      try {
-        return attempt.get();
-      } catch (EtcdException e) {
-        if (!e.isRefusedForNow() || System.nanoTime() - startedNanos > LEADER_TIMEOUT_NANOS) {
-          throw e;
-        }
-      }
-      call.pause();
-    }
+    return LeaderCalls.retry(
+        () -> {
+          call.heap().reset();
+          return attempt.get();
+        },
+        call::pause);
   }
 }

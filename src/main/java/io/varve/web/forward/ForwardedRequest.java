@@ -1,0 +1,171 @@
+package io.varve.web.forward;
+
+import com.google.protobuf.ByteString;
+import io.varve.cluster.proto.HttpCall;
+import io.varve.cluster.proto.HttpHeader;
+import io.varve.model.api.ErrorCode;
+import io.varve.security.ClientCertificate;
+import io.varve.web.http.ForwardingHeaders;
+import io.varve.web.http.HttpMethods;
+import io.varve.web.http.RawRequestPath;
+import io.varve.web.input.BodySizeLimit;
+import io.varve.web.limits.WebLimits;
+import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ServedBy.Forwarding;
+import io.varve.web.tomcat.ClientDisconnectValve;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.time.Duration;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** A request that can be sent more than once. Used by the thread of the request. */
+final class ForwardedRequest {
+  /** The longest body that is buffered, so that the request can be sent to another node. */
+  private static final BodySizeLimit REPLAYABLE_BODY =
+      new BodySizeLimit(ErrorCode.REQUEST_TOO_LARGE, "The body", 64 << 10);
+
+  /** The timeout for calls that scan, load or copy the whole store. */
+  private static final Duration LONG_TIMEOUT = Duration.ofHours(1);
+
+  /** The rate at which a large body extends the timeout, as the leader must replicate it. */
+  private static final long BYTES_PER_SECOND = 2 << 20;
+
+  private final ApiRequest request;
+  private final BodyPublisher body;
+
+  /** The body if it is streamed rather than buffered, otherwise null. */
+  private final @Nullable ForwardedRequestBody streamedBody;
+
+  /** Whether the body can be sent again. */
+  private final boolean isReplayable;
+
+  private final long timeoutNanos;
+
+  /** When the request arrived, excluding the time that its client took to send a short body. */
+  private final long startedNanos;
+
+  private final Forwarding forwarding;
+  private byte[] buffered = new byte[0];
+  private @Nullable String obstacle;
+
+  ForwardedRequest(ApiRequest request, Forwarding forwarding, Duration timeout, long arrivedNanos)
+      throws IOException {
+    this.request = request;
+    this.forwarding = forwarding;
+    long acceptedNanos = System.nanoTime();
+    long length = request.getContentLengthLong();
+    this.isReplayable =
+        length <= REPLAYABLE_BODY.bytes() && request.getHeader("Transfer-Encoding") == null;
+    if (!isReplayable) {
+      var stream = new ForwardedRequestBody(request.getInputStream());
+      BodyPublisher chunks = BodyPublishers.ofInputStream(() -> stream);
+      this.streamedBody = stream;
+      this.body = length > 0 ? BodyPublishers.fromPublisher(chunks, length) : chunks;
+    } else if (length > 0) {
+      buffered = REPLAYABLE_BODY.readAll(request.getInputStream(), length, request.budget());
+      // This node may yet serve the request itself.
+      request.decorateBody(_ -> new ByteArrayInputStream(buffered));
+      this.streamedBody = null;
+      this.body = BodyPublishers.ofByteArray(buffered);
+    } else {
+      this.streamedBody = null;
+      this.body = BodyPublishers.noBody();
+    }
+    this.timeoutNanos =
+        (forwarding == Forwarding.LONG || countsAll(request)
+                ? LONG_TIMEOUT
+                : timeout
+                    .plus(
+                        forwarding == Forwarding.WAITING ? WebLimits.MAX_LEASE_WAIT : Duration.ZERO)
+                    .plusSeconds(Math.clamp(length, 0, Integer.MAX_VALUE) / BYTES_PER_SECOND))
+            .toNanos();
+    this.startedNanos = arrivedNanos + (System.nanoTime() - acceptedNanos);
+  }
+
+  /** Why the last attempt was not sent; null if it was sent. */
+  @Nullable String obstacle() {
+    return obstacle;
+  }
+
+  void setObstacle(@Nullable String reason) {
+    obstacle = reason;
+  }
+
+  boolean isRead() {
+    return HttpMethods.isRead(request);
+  }
+
+  /** Whether the client has left during a wait. The leader must not give it a lock or a job. */
+  boolean isAbandoned() {
+    return forwarding == Forwarding.WAITING
+        && (streamedBody == null || streamedBody.isAtEnd())
+        && ClientDisconnectValve.isClosedByClient(request);
+  }
+
+  /** Whether the leader can serve the request without a web server. */
+  boolean canShare() {
+    return forwarding == Forwarding.SHARED
+        && isReplayable
+        && !request.getMethod().equals("HEAD")
+        && request.getHeader("Content-Encoding") == null;
+  }
+
+  /** Returns the message of a request that {@link #canShare}. */
+  HttpCall toCall(String nodeId) {
+    String query = request.getQueryString();
+    HttpCall.Builder call =
+        HttpCall.newBuilder()
+            .setMethod(request.getMethod())
+            .setTarget(RawRequestPath.of(request) + (query == null ? "" : "?" + query))
+            .setBody(ByteString.copyFrom(buffered))
+            .setClientAddress(request.getRemoteAddr());
+    BiConsumer<String, String> headers =
+        (name, value) -> call.addHeaders(HttpHeader.newBuilder().setName(name).setValue(value));
+    headers.accept(ForwardingHeaders.FORWARDED_BY, nodeId);
+    RequestForwarder.forEachHeader(request, headers);
+    ClientCertificate certificate = request.caller().identity().certificate();
+    if (certificate != null) {
+      call.setCertificateSubject(certificate.subject())
+          .setCertificateExpirySeconds(certificate.expiresAt().getEpochSecond());
+    }
+    return call.build();
+  }
+
+  /** Whether the deadline has passed. The deadline is extended while a long body is sent. */
+  boolean isOverdue() {
+    long idleNanos = System.nanoTime() - startedNanos;
+    return (streamedBody == null ? idleNanos : Math.min(idleNanos, streamedBody.idleNanos()))
+        > timeoutNanos;
+  }
+
+  ApiRequest request() {
+    return request;
+  }
+
+  BodyPublisher body() {
+    return body;
+  }
+
+  boolean isReplayable() {
+    return isReplayable;
+  }
+
+  Duration timeout() {
+    return Duration.ofNanos(timeoutNanos);
+  }
+
+  /** Ends the reading of a streamed body, once no further attempt follows. */
+  void finish() {
+    if (streamedBody != null) {
+      streamedBody.close();
+    }
+  }
+
+  private static boolean countsAll(ApiRequest request) {
+    String query = request.getQueryString();
+    return query != null && query.contains("countAll=true");
+  }
+}
