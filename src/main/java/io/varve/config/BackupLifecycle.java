@@ -10,14 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.SmartLifecycle;
 
 /** Runs the continuous backup, and uploads the last commits once the web server has stopped. */
-final class BackupLifecycle implements SmartLifecycle {
+final class BackupLifecycle extends OneTimeLifecycle {
   private static final Logger log = LoggerFactory.getLogger(BackupLifecycle.class);
-
-  /** The backup starts after the store and the cluster, and stops before them. */
-  private static final int PHASE = Integer.MIN_VALUE + 3000;
 
   /** The interval between checks of whether a checkpoint is due and the disk is full. */
   private static final long CHECK_MS = 250;
@@ -37,34 +33,23 @@ final class BackupLifecycle implements SmartLifecycle {
   private final ScheduledThreadPoolExecutor threads =
       new ScheduledThreadPoolExecutor(
           THREADS, Thread.ofPlatform().name("varve-backup-", 1).daemon().factory());
-  private volatile boolean isRunning;
   private volatile long logBeganNanos;
   private volatile boolean hasLogFailed;
 
   BackupLifecycle(ContinuousBackup backup, Duration logInterval, WriteMonitor monitor) {
+    super(Phase.FEATURES);
     this.backup = backup;
     this.logInterval = logInterval;
     this.monitor = monitor;
   }
 
   @Override
-  public int getPhase() {
-    return PHASE;
-  }
-
-  @Override
-  public boolean isPauseable() {
-    return false;
-  }
-
-  @Override
-  public void start() {
+  void onStart() {
     log.info("Backing up to {} every {} ms", backup.location(), logInterval.toMillis());
     logBeganNanos = System.nanoTime() - logInterval.toNanos();
     repeat(this::checkLog);
     repeat(this::checkCheckpoint);
     repeat(this::checkDisk);
-    isRunning = true;
   }
 
   /** Repeats a task. Each run returns the milliseconds from its start to the next run. */
@@ -112,8 +97,7 @@ final class BackupLifecycle implements SmartLifecycle {
   }
 
   @Override
-  public void stop() {
-    isRunning = false;
+  void onStop() {
     try {
       if (!Thread.ofPlatform()
           .name("varve-backup-last")
@@ -130,10 +114,5 @@ final class BackupLifecycle implements SmartLifecycle {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  @Override
-  public boolean isRunning() {
-    return isRunning;
   }
 }

@@ -12,21 +12,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
-import org.springframework.context.SmartLifecycle;
 
 /** Starts the chain once the store is open, and stops it after the last request. */
-final class ChainLifecycle implements SmartLifecycle {
+final class ChainLifecycle extends OneTimeLifecycle {
   private static final Logger log = LoggerFactory.getLogger(ChainLifecycle.class);
-
-  /** The chain starts after the store and its cluster, and before the web server. */
-  private static final int PHASE = Integer.MIN_VALUE + 3000;
 
   private final Chain chain;
   private final EvmProperties evm;
   private final OwnedRange range;
   private final MvccSettings settings;
   private final StoreManager stores;
-  private volatile boolean isRunning;
 
   ChainLifecycle(
       Chain chain,
@@ -34,6 +29,7 @@ final class ChainLifecycle implements SmartLifecycle {
       @Qualifier("chainRange") OwnedRange range,
       MvccSettings settings,
       StoreManager stores) {
+    super(Phase.FEATURES);
     this.chain = chain;
     this.evm = evm;
     this.range = range;
@@ -42,18 +38,7 @@ final class ChainLifecycle implements SmartLifecycle {
   }
 
   @Override
-  public int getPhase() {
-    return PHASE;
-  }
-
-  /** Returns false, because a closed chain cannot be started again. */
-  @Override
-  public boolean isPauseable() {
-    return false;
-  }
-
-  @Override
-  public void start() {
+  void onStart() {
     RetentionCheck.requireUnsplit(
         range, settings.retention().over(stores.latest().store().retention().policy()));
     try {
@@ -65,7 +50,6 @@ final class ChainLifecycle implements SmartLifecycle {
               + " a new chain. Nothing was changed.",
           e);
     }
-    isRunning = true;
     log.info(
         "Chain {} with id {} and the rules of {} is at block {}; JSON-RPC at /v1/evm/{}{}",
         evm.chain(),
@@ -83,13 +67,7 @@ final class ChainLifecycle implements SmartLifecycle {
   }
 
   @Override
-  public void stop() {
-    isRunning = false;
+  void onStop() {
     chain.close();
-  }
-
-  @Override
-  public boolean isRunning() {
-    return isRunning;
   }
 }

@@ -7,28 +7,25 @@ import io.varve.runtime.ListenerLog;
 import io.varve.store.StoreManager;
 import java.time.Duration;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
 /** Joins the cluster once the store is open, and leaves it before the store is closed. */
 @Order(Ordered.HIGHEST_PRECEDENCE) // before any listener begins the shutdown
-final class ClusterLifecycle implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
-  /** The node starts after the store, and before the jobs and the web server. */
-  private static final int PHASE = Integer.MIN_VALUE + 2000;
-
+final class ClusterLifecycle extends OneTimeLifecycle
+    implements ApplicationListener<ContextClosedEvent> {
   private final ClusterNode member;
   private final StoreManager storeManager;
   private final ClusterSettings settings;
   private final Duration stopTimeout;
-  private volatile boolean isRunning;
 
   ClusterLifecycle(
       ClusterNode member,
       StoreManager storeManager,
       ClusterProperties cluster,
       ClusterSettings settings) {
+    super(Phase.CLUSTER);
     this.settings = settings;
     this.stopTimeout = cluster.stopTimeout();
     this.member = member;
@@ -36,27 +33,15 @@ final class ClusterLifecycle implements SmartLifecycle, ApplicationListener<Cont
   }
 
   @Override
-  public int getPhase() {
-    return PHASE;
-  }
-
-  /** Returns false, because a member can be started only once in a process. */
-  @Override
-  public boolean isPauseable() {
-    return false;
-  }
-
-  @Override
-  public void start() {
+  void onStart() {
     member.start(storeManager);
     ListenerLog.log(settings.bindAddress(), settings.port(), "the other nodes");
-    isRunning = true;
   }
 
   /** Ensures that the cluster keeps a majority and a leader while this web server stops. */
   @Override
   public void onApplicationEvent(ContextClosedEvent event) {
-    if (!isRunning) {
+    if (!isRunning()) {
       return;
     }
     member.awaitQuorumOfOthers(stopTimeout);
@@ -64,13 +49,7 @@ final class ClusterLifecycle implements SmartLifecycle, ApplicationListener<Cont
   }
 
   @Override
-  public void stop() {
-    isRunning = false;
+  void onStop() {
     member.close();
-  }
-
-  @Override
-  public boolean isRunning() {
-    return isRunning;
   }
 }

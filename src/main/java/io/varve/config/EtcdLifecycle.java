@@ -31,15 +31,12 @@ import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.WebServerSslBundle;
 import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 
 /** Opens the etcd port after the store has opened, and closes it before the store closes. */
-final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
+final class EtcdLifecycle extends OneTimeLifecycle
+    implements ApplicationListener<ContextClosedEvent> {
   private static final Logger log = LoggerFactory.getLogger(EtcdLifecycle.class);
-
-  /** The etcd port opens after the store and its cluster start, and before the web server. */
-  private static final int PHASE = Integer.MIN_VALUE + 3000;
 
   private final EtcdService service;
   private final EtcdProperties etcd;
@@ -60,6 +57,7 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
       StoreManager stores,
       RowLayout layout,
       MirrorProperties mirrors) {
+    super(Phase.FEATURES);
     this.mirrors = mirrors;
     this.service = service;
     this.etcd = etcd;
@@ -71,18 +69,7 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
   }
 
   @Override
-  public int getPhase() {
-    return PHASE;
-  }
-
-  /** Returns false, because a stopped etcd service cannot be started again. */
-  @Override
-  public boolean isPauseable() {
-    return false;
-  }
-
-  @Override
-  public void start() {
+  void onStart() {
     RetentionCheck.requireUnsplit(
         OwnedRange.ofEtcd(Key.of(etcd.prefix())),
         settings.retention().over(stores.latest().store().retention().policy()));
@@ -182,17 +169,12 @@ final class EtcdLifecycle implements SmartLifecycle, ApplicationListener<Context
   }
 
   @Override
-  public void stop() {
+  void onStop() {
     service.stop();
     GrpcServer running = server;
     server = null;
     if (running != null) {
       running.close();
     }
-  }
-
-  @Override
-  public boolean isRunning() {
-    return server != null;
   }
 }

@@ -10,6 +10,7 @@ import io.varve.jobs.PruneJob;
 import io.varve.metrics.CommitLogMeters;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccSettings;
+import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.schema.ServerFeatures;
 import io.varve.runtime.MemoryBudget;
 import io.varve.schedules.JobSchedules;
@@ -27,6 +28,7 @@ import io.varve.store.StoreManager.ReopenSettings;
 import io.varve.store.StoreOpener;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
@@ -78,34 +80,42 @@ final class StoreConfiguration {
    */
   @Bean(destroyMethod = "")
   StoreManager storeManager(
-      RocksDbSettings engine,
-      MvccSettings settings,
-      ReopenSettings reopen,
-      InstantSource clock,
-      CommitLogMeters events,
+      StoreOpener opener,
+      DirectoryPreparation preparation,
       SessionFactory sessions,
+      CommitLogMeters events,
+      ReopenSettings reopen,
       StoreProperties store,
       LogProperties log,
+      Consumer<MvccStore> featureRecorder) {
+    preparation.run(opener);
+    return opener.start(sessions, events, reopen, log.directory(store.dataDir()), featureRecorder);
+  }
+
+  /** Refuses invalid settings before anything touches the data directory. */
+  @Bean
+  StoreOpener storeOpener(
+      RocksDbSettings engine,
+      MvccSettings settings,
+      InstantSource clock,
       MemoryBudget memory,
       AccessRules access,
-      DirectoryPreparation preparation,
-      BackupProperties backup,
       ObjectProvider<OwnedRange> owned) {
     access.check();
     memory.check();
     owned.forEach(range -> RetentionCheck.requireUnsplit(range, settings.retention()));
-    StoreOpener opener = new StoreOpener(engine, settings, clock);
-    preparation.run(opener);
+    return new StoreOpener(engine, settings, clock);
+  }
+
+  /** Records the features of this server in each store that it opens. */
+  @Bean
+  Consumer<MvccStore> featureRecorder(
+      StoreProperties store, BackupProperties backup, ObjectProvider<OwnedRange> owned) {
     List<String> features =
         Stream.concat(
                 owned.stream().map(OwnedRange::owner),
                 Stream.ofNullable(backup.isEnabled() ? ServerFeatures.BACKUP : null))
             .toList();
-    return opener.start(
-        sessions,
-        events,
-        reopen,
-        log.directory(store.dataDir()),
-        opened -> ServerOnly.record(opened, store.dataDir(), features));
+    return opened -> ServerOnly.record(opened, store.dataDir(), features);
   }
 }

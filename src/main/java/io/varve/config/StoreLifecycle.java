@@ -13,7 +13,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.ExitCodeGenerator;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 
@@ -21,18 +20,14 @@ import org.springframework.context.event.EventListener;
  * Closes the store after everything that uses it. The web server and the jobs have higher phases,
  * so they start later and stop earlier.
  */
-final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGenerator {
+final class StoreLifecycle extends OneTimeLifecycle implements DisposableBean, ExitCodeGenerator {
   private static final Logger log = LoggerFactory.getLogger(StoreLifecycle.class);
-
-  /** The store starts before all other components, and stops after them. */
-  private static final int PHASE = Integer.MIN_VALUE + 1000;
 
   private final StoreManager storeManager;
   private final StoreProperties settings;
   private final MemoryBudget memory;
   private final LimitsProperties limits;
   private final AtomicBoolean closing = new AtomicBoolean();
-  private volatile boolean running;
   private volatile boolean closed;
 
   StoreLifecycle(
@@ -40,6 +35,7 @@ final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGe
       StoreProperties settings,
       MemoryBudget memory,
       LimitsProperties limits) {
+    super(Phase.STORE);
     this.limits = limits;
     this.storeManager = storeManager;
     this.settings = settings;
@@ -47,19 +43,7 @@ final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGe
   }
 
   @Override
-  public int getPhase() {
-    return PHASE;
-  }
-
-  /** Returns false, because a paused context may be resumed, but a closed store cannot be. */
-  @Override
-  public boolean isPauseable() {
-    return false;
-  }
-
-  @Override
-  public void start() {
-    running = true;
+  void onStart() {
     StoreStatus status = storeManager.store().status();
     log.info(
         "Store {} is {} at revision {}, {}, in {}",
@@ -102,11 +86,6 @@ final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGe
     }
   }
 
-  @Override
-  public boolean isRunning() {
-    return running;
-  }
-
   /**
    * Ends all watches when the service stops. The server waits for requests to end, and watches do
    * not end by themselves.
@@ -117,9 +96,8 @@ final class StoreLifecycle implements SmartLifecycle, DisposableBean, ExitCodeGe
   }
 
   @Override
-  public void stop() {
+  void onStop() {
     close();
-    running = false;
   }
 
   /**
