@@ -6,14 +6,18 @@ import io.varve.txn.ops.Operation;
 import io.varve.web.data.TxnRequest;
 import io.varve.web.data.TxnRequest.KeyJson;
 import io.varve.web.data.TxnRequest.PutJson;
+import io.varve.web.json.BudgetedJsonReader;
 import io.varve.web.json.JsonErrorTranslator;
 import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.Doc;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.databind.ObjectReader;
 
 @Schema(
@@ -29,9 +33,9 @@ record BulkLine(
       throws IOException {
     BulkLine line;
     try {
-      line = lines.read(json, BulkLine.class, share);
+      line = (BulkLine) parse(lines, json, share);
     } catch (JacksonException e) {
-      if (lines.hasSecondValue(json)) {
+      if (hasSecondValue(lines.line(), json)) {
         throw StoreErrors.malformed(
             LINE,
             "There is more than one JSON value on this line. Write one per line. With curl, use"
@@ -43,6 +47,30 @@ record BulkLine(
       throw StoreErrors.malformed(LINE, "This must be an object.");
     }
     return line;
+  }
+
+  /** Parses the current line as {@link BudgetedJsonReader#parse} does. */
+  static @Nullable Object parse(LineReader lines, ObjectReader json, ByteBudget.Share share)
+      throws IOException {
+    LineReader.Line line = lines.line();
+    return line.length() <= WorkPools.LARGE_BYTES
+        ? json.<@Nullable Object>readValue(line.bytes(), line.offset(), line.length())
+        : BudgetedJsonReader.parse(
+            json,
+            new ByteArrayInputStream(line.bytes(), line.offset(), line.length()),
+            null,
+            share,
+            lines.maxBytes());
+  }
+
+  private static boolean hasSecondValue(LineReader.Line line, ObjectReader json) {
+    try (JsonParser parser = json.createParser(line.bytes(), line.offset(), line.length())) {
+      parser.nextToken();
+      parser.skipChildren();
+      return parser.nextToken() != null;
+    } catch (JacksonException _) {
+      return false;
+    }
   }
 
   /** Returns the operation of this line. Throws MALFORMED_REQUEST. */

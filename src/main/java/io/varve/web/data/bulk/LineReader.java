@@ -2,19 +2,11 @@ package io.varve.web.data.bulk;
 
 import io.varve.model.LimitErrors;
 import io.varve.model.api.ErrorCode;
-import io.varve.web.json.BudgetedJsonReader;
-import io.varve.web.limits.ByteBudget;
-import io.varve.web.limits.WorkPools;
-import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
-import tools.jackson.databind.ObjectReader;
 
 /**
  * Splits a body into lines, which end in LF or CR LF; the last line may end in neither. Holds one
@@ -152,6 +144,10 @@ final class LineReader {
     return number;
   }
 
+  int maxBytes() {
+    return maxBytes;
+  }
+
   /** Whether there is nothing but white space in the line. */
   boolean isBlank() {
     for (int i = start; i < start + length; i++) {
@@ -162,24 +158,11 @@ final class LineReader {
     return true;
   }
 
-  /** Whether another JSON value follows the first one on the line. */
-  boolean hasSecondValue(ObjectReader json) {
-    try (JsonParser parser = json.createParser(buffer, start, length)) {
-      parser.nextToken();
-      parser.skipChildren();
-      return parser.nextToken() != null;
-    } catch (JacksonException _) {
-      return false;
-    }
+  /** Returns the current line, without a copy. It is valid until the next call of {@link #next}. */
+  Line line() {
+    return new Line(buffer, start, length);
   }
 
-  /** Parses the line as {@link BudgetedJsonReader#parse} does. */
-  <T> @Nullable T read(ObjectReader json, Class<T> type, ByteBudget.Share share)
-      throws IOException {
-    return type.cast(
-        length <= WorkPools.LARGE_BYTES
-            ? json.<@Nullable Object>readValue(buffer, start, length)
-            : BudgetedJsonReader.parse(
-                json, new ByteArrayInputStream(buffer, start, length), null, share, maxBytes));
-  }
+  @SuppressWarnings("ArrayRecordComponent") // a view that is never compared
+  record Line(byte[] bytes, int offset, int length) {}
 }

@@ -38,7 +38,7 @@ final class LineReaderTest {
       String text =
           reader.isBlank()
               ? "blank"
-              : "" + reader.read(JSON, JsonNode.class, new ByteBudget(1 << 20).open());
+              : "" + BulkLine.parse(reader, JSON, new ByteBudget(1 << 20).open());
       found.add(reader.number() + ":" + text);
     }
     return found;
@@ -147,6 +147,6 @@ final class LineReaderTest {
     LineReader reader = new LineReader(new ByteArrayInputStream(body), -1, 10);
     assertThat(reader.next(_ -> {})).isTrue();
     assertThatExceptionOfType(JacksonException.class)
-        .isThrownBy(() -> reader.read(JSON, JsonNode.class, new ByteBudget(1 << 20).open()));
+        .isThrownBy(() -> BulkLine.parse(reader, JSON, new ByteBudget(1 << 20).open()));
   }
 }
