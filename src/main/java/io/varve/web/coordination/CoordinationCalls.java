@@ -11,9 +11,7 @@ import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.json.BudgetedJsonWriter;
 import io.varve.web.json.NdjsonOutput;
-import io.varve.web.limits.Bulkhead;
 import io.varve.web.limits.Bulkheads;
-import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.Doc;
@@ -183,11 +181,7 @@ final class CoordinationCalls implements ApplicationListener<ContextClosedEvent>
   }
 
   void send(ApiRequest request, HttpServletResponse response, Record body) throws IOException {
-    ByteBudget.Share share = request.budget();
-    Bulkhead.Call<BudgetedJsonWriter, RuntimeException> write =
-        () -> BudgetedJsonWriter.of(share, out -> writer.writeValue(out, body));
-    BudgetedJsonWriter json =
-        share.bytes() > WorkPools.LARGE_BYTES ? pools.next(write) : write.run();
+    var json = BudgetedJsonWriter.ofResponse(body, /* items= */ 0, request.budget(), writer, pools);
     headers.setAll(response);
     response.setContentType(MediaType.APPLICATION_JSON_VALUE);
     json.sendAsBody(response);

@@ -1,13 +1,17 @@
 package io.varve.web.coordination;
 
-import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.api.ErrorCode;
 import io.varve.txn.coordination.CoordinationStep;
+import io.varve.txn.coordination.JobId;
+import io.varve.txn.ops.Operation;
+import io.varve.txn.ops.OperationResult;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.StepJson;
+import io.varve.web.data.write.SingleOperation;
 import io.varve.web.data.write.WriteExecutor;
+import io.varve.web.data.write.WriteResponse;
 import io.varve.web.http.PostJson;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiResult;
@@ -33,7 +37,7 @@ final class JobsController {
     this.writes = writes;
   }
 
-  @Operation(
+  @io.swagger.v3.oas.annotations.Operation(
       summary = "Add a job",
       description =
           "Adds a job to a queue, which need not exist yet. To add jobs together with other writes,"
@@ -45,10 +49,10 @@ final class JobsController {
   @DataCall
   void addJob(ApiRequest request, HttpServletResponse response, @RequestBody StepJson.Enqueue body)
       throws IOException {
-    writes.run(request, response, JobCommand.of(request, options, body.toOperation("body")));
+    run(request, response, body.toOperation("body"));
   }
 
-  @Operation(
+  @io.swagger.v3.oas.annotations.Operation(
       summary = "Acknowledge a job",
       description =
           "Removes a job that is done. To commit its results at once, use `acknowledge` in a"
@@ -61,10 +65,10 @@ final class JobsController {
   void acknowledgeJob(
       ApiRequest request, HttpServletResponse response, @RequestBody StepJson.Acknowledge body)
       throws IOException {
-    writes.run(request, response, JobCommand.of(request, options, body.toOperation("body")));
+    run(request, response, body.toOperation("body"));
   }
 
-  @Operation(
+  @io.swagger.v3.oas.annotations.Operation(
       summary = "Cancel a job",
       description =
           "Removes a job or a dead letter. A worker that has claimed the job can no longer"
@@ -76,11 +80,10 @@ final class JobsController {
   void cancelJob(
       ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.JobName body)
       throws IOException {
-    writes.run(
-        request, response, JobCommand.of(request, options, body, CoordinationStep.Cancel::new));
+    run(request, response, body.toOperation(CoordinationStep.Cancel::new));
   }
 
-  @Operation(
+  @io.swagger.v3.oas.annotations.Operation(
       summary = "Requeue a dead letter",
       description = "Makes a dead letter ready, with its id and without its attempts.")
   @Idempotent
@@ -90,7 +93,21 @@ final class JobsController {
   void requeueJob(
       ApiRequest request, HttpServletResponse response, @RequestBody QueueJson.JobName body)
       throws IOException {
+    run(request, response, body.toOperation(CoordinationStep.Requeue::new));
+  }
+
+  private void run(ApiRequest request, HttpServletResponse response, Operation operation)
+      throws IOException {
     writes.run(
-        request, response, JobCommand.of(request, options, body, CoordinationStep.Requeue::new));
+        request,
+        response,
+        SingleOperation.command(request, options, operation, (result, _, _) -> toResponse(result)));
+  }
+
+  private static WriteResponse toResponse(OperationResult result) {
+    return WriteResponse.ok(
+        result instanceof OperationResult.Enqueued(JobId id)
+            ? new StepJson.Enqueued(id.toString())
+            : new StepJson.Done(((OperationResult.Coordinated) result).found()));
   }
 }

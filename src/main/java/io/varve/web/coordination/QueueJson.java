@@ -1,18 +1,25 @@
 package io.varve.web.coordination;
 
 import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.txn.coordination.CoordinationStep;
 import io.varve.txn.coordination.Job;
+import io.varve.txn.coordination.JobId;
 import io.varve.txn.coordination.JobState;
 import io.varve.txn.coordination.QueueCounts;
 import io.varve.txn.coordination.Queues;
 import io.varve.txn.coordination.Redelivery;
+import io.varve.txn.coordination.ResourceName;
+import io.varve.txn.ops.Operation;
+import io.varve.web.data.TxnRequest;
 import io.varve.web.json.Bytes;
 import io.varve.web.openapi.Doc;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -114,7 +121,15 @@ final class QueueJson {
   record JobName(
       @Doc.Required @Nullable String queue,
       @Doc("The id of the job.") @Doc.Example("0000000000000905-000000") @Doc.Required
-          @Nullable String id) {}
+          @Nullable String id) {
+    /** Stands for a text that is not an id, so that it is not found either. */
+    private static final JobId NO_JOB = new JobId(0, 0);
+
+    Operation toOperation(BiFunction<ResourceName, JobId, CoordinationStep> step) {
+      JobId job = Objects.requireNonNullElse(JobId.parse(TxnRequest.required("id", id)), NO_JOB);
+      return new Operation.Coordinate(step.apply(ResourceName.parse("queue", queue), job));
+    }
+  }
 
   @Schema(name = "QueueName", description = "A queue.")
   record QueueName(@Doc.Required @Nullable String queue) {}

@@ -7,14 +7,13 @@ import io.varve.model.Key;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.security.access.Action;
-import io.varve.txn.WriteView;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.data.write.RevisionPlaceholder;
-import io.varve.web.data.write.WriteCommand;
+import io.varve.web.data.write.WriteCommand.InNewTransaction;
 import io.varve.web.data.write.WriteExecutor;
 import io.varve.web.data.write.WriteResponse;
 import io.varve.web.http.FieldValidation;
@@ -76,27 +75,15 @@ final class BatchController {
     List<Operation> operations = operations(request, body);
     TransactionOptions labeled = options.labelled(FieldValidation.label(body.label()));
     boolean isLarge = WorkPools.isLarge(request.budget(), operations);
-    writes.run(request, response, new BatchCommand(labeled, operations, isLarge));
-  }
-
-  /** Writes without reading. The result is the generated keys, still without their revision. */
-  private record BatchCommand(
-      TransactionOptions options, List<Operation> operations, boolean isLarge)
-      implements WriteCommand.InNewTransaction<List<Key>> {
-    @Override
-    public List<Key> execute(WriteView view) {
-      return ConditionalTxn.writeAll(operations, view);
-    }
-
-    @Override
-    public WriteResponse toResponse(List<Key> keys, long revision, long durable) {
-      return WriteResponse.ok(
-          new BatchResponse(
-              revision,
-              durable,
-              operations.size(),
-              keys.isEmpty() ? null : GeneratedKeyJson.of(keys)));
-    }
+    writes.run(
+        request,
+        response,
+        new InNewTransaction<>(
+            labeled,
+            isLarge,
+            view -> ConditionalTxn.writeAll(operations, view),
+            (keys, revision, durable) ->
+                WriteResponse.ok(BatchResponse.of(operations, keys, revision, durable))));
   }
 
   private List<Operation> operations(ApiRequest request, BatchRequest body) {
@@ -154,5 +141,12 @@ final class BatchController {
                               + " none."),
               schema =
                   @Schema(implementation = String.class, example = "log/0000000000000913-000000"))
-          @Nullable List<GeneratedKeyJson> generatedKeys) {}
+          @Nullable List<GeneratedKeyJson> generatedKeys) {
+    /** Returns the response. The generated keys still lack their revision. */
+    static BatchResponse of(
+        List<Operation> operations, List<Key> keys, long revision, long durable) {
+      return new BatchResponse(
+          revision, durable, operations.size(), keys.isEmpty() ? null : GeneratedKeyJson.of(keys));
+    }
+  }
 }

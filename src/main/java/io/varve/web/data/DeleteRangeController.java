@@ -3,18 +3,15 @@ package io.varve.web.data;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.tags.Tag;
-import io.varve.txn.WriteView;
-import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.ops.OperationResult;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.write.RevisionPlaceholder;
-import io.varve.web.data.write.WriteCommand;
+import io.varve.web.data.write.SingleOperation;
 import io.varve.web.data.write.WriteExecutor;
 import io.varve.web.data.write.WriteResponse;
 import io.varve.web.http.QueryParameters;
-import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResult;
 import io.varve.web.openapi.Doc;
@@ -22,7 +19,6 @@ import io.varve.web.openapi.Idempotent;
 import io.varve.web.request.ApiRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -63,28 +59,11 @@ final class DeleteRangeController {
   @DeleteMapping(path = "/v1/entries", produces = MediaType.APPLICATION_JSON_VALUE)
   void deleteEntries(ApiRequest request, HttpServletResponse response) throws IOException {
     QueryParameters query = request.query();
-    List<Operation> delete = List.of(DeleteRangeJson.toOperation(query));
-    request.caller().requireOperations(delete);
-    ConditionalTxn work =
-        new ConditionalTxn(List.of(), delete, List.of(), new ConditionalTxn.Limits(0, 0));
-    boolean isLarge = WorkPools.isLarge(request.budget(), delete);
-    writes.run(request, response, new DeleteRangeCommand(options, work, isLarge));
-  }
-
-  /** Deletes the range. */
-  private record DeleteRangeCommand(
-      TransactionOptions options, ConditionalTxn work, boolean isLarge)
-      implements WriteCommand.InNewTransaction<OperationResult.RangeDeleted> {
-    @Override
-    public OperationResult.RangeDeleted execute(WriteView view) {
-      return (OperationResult.RangeDeleted) work.run(view).results().getFirst();
-    }
-
-    @Override
-    public WriteResponse toResponse(
-        OperationResult.RangeDeleted deleted, long revision, long durable) {
-      return WriteResponse.ok(DeleteRangeResponse.of(deleted, revision, durable));
-    }
+    Operation delete = DeleteRangeJson.toOperation(query);
+    writes.run(
+        request,
+        response,
+        SingleOperation.command(request, options, delete, DeleteRangeResponse::of));
   }
 
   @Schema(description = "The result of a range delete.")
@@ -97,10 +76,10 @@ final class DeleteRangeController {
           long keys,
       @Doc("True if more keys were deleted than counted; otherwise omitted.")
           @Nullable Boolean more) {
-    static DeleteRangeResponse of(
-        OperationResult.RangeDeleted deleted, long revision, long durable) {
-      return new DeleteRangeResponse(
-          revision, durable, deleted.keys(), deleted.more() ? true : null);
+    static WriteResponse of(OperationResult result, long revision, long durable) {
+      var deleted = (OperationResult.RangeDeleted) result;
+      return WriteResponse.ok(
+          new DeleteRangeResponse(revision, durable, deleted.keys(), deleted.more() ? true : null));
     }
   }
 }

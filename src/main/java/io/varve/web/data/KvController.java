@@ -8,7 +8,6 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.Key;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
-import io.varve.txn.WriteView;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation.Delete;
 import io.varve.txn.ops.Operation.KeyWrite;
@@ -103,7 +102,7 @@ final class KvController {
     request.caller().require(Action.WRITE, key);
     Preconditions preconditions = Preconditions.of(request);
     Put put = new Put(key, values.read(request));
-    writes.run(request, response, new KeyCommand(options, put, preconditions, transactions));
+    writes.run(request, response, command(put, preconditions));
   }
 
   @Operation(
@@ -118,34 +117,24 @@ final class KvController {
     Key key = KeyParser.fromPath(request);
     request.caller().require(Action.WRITE, key);
     Preconditions preconditions = Preconditions.of(request);
-    writes.run(
-        request, response, new KeyCommand(options, new Delete(key), preconditions, transactions));
+    writes.run(request, response, command(new Delete(key), preconditions));
   }
 
-  /** Puts or deletes one key. Its result is whether the key existed. */
-  private record KeyCommand(
-      TransactionOptions options,
-      KeyWrite write,
-      Preconditions preconditions,
-      MvccTransactionManager transactions)
-      implements WriteCommand.InNewTransaction<Boolean> {
-    @Override
-    public Boolean execute(WriteView view) {
-      return ConditionalTxn.writeAlone(
-          write, head -> preconditions.check(transactions.storeId(), write.key(), head), view);
-    }
-
-    @Override
-    public WriteResponse toResponse(Boolean existed, long revision, long durable) {
-      return write instanceof Put
-          ? new WriteResponse(existed ? OK : CREATED, true, new PutResponse(revision, !existed))
-          : WriteResponse.ok(new DeleteResponse(revision, existed));
-    }
-
-    @Override
-    public boolean isLarge() {
-      return false;
-    }
+  /** Returns the put or delete of one key. Its result is whether the key existed. */
+  private WriteCommand<Boolean> command(KeyWrite write, Preconditions preconditions) {
+    return new WriteCommand.InNewTransaction<>(
+        options,
+        /* isLarge= */ false,
+        view ->
+            ConditionalTxn.writeAlone(
+                write,
+                head -> preconditions.check(transactions.storeId(), write.key(), head),
+                view),
+        (existed, revision, _) ->
+            write instanceof Put
+                ? new WriteResponse(
+                    existed ? OK : CREATED, true, new PutResponse(revision, !existed))
+                : WriteResponse.ok(new DeleteResponse(revision, existed)));
   }
 
   @Schema(description = "The result of a PUT.")

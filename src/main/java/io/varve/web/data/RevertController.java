@@ -14,7 +14,6 @@ import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.RevertRequest;
-import io.varve.txn.WriteView;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.ops.OperationResult;
@@ -22,7 +21,7 @@ import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionOptions;
 import io.varve.web.auth.Requires;
 import io.varve.web.data.write.RevisionPlaceholder;
-import io.varve.web.data.write.WriteCommand;
+import io.varve.web.data.write.WriteCommand.InNewTransaction;
 import io.varve.web.data.write.WriteExecutor;
 import io.varve.web.data.write.WriteResponse;
 import io.varve.web.http.PostJson;
@@ -114,34 +113,15 @@ final class RevertController {
     writes.run(
         request,
         response,
-        new RevertCommand(
+        new InNewTransaction<>(
             options.with(timeout),
-            work,
-            share,
-            bodyBytes,
-            scope,
-            WorkPools.isLarge(share, revert)));
-  }
-
-  /** Reverts, and charges the writes to {@code share} in addition to {@code bodyBytes}. */
-  private record RevertCommand(
-      TransactionOptions options,
-      ConditionalTxn work,
-      ByteBudget.Share share,
-      long bodyBytes,
-      Scope scope,
-      boolean isLarge)
-      implements WriteCommand.InNewTransaction<RevertSummary> {
-    @Override
-    public RevertSummary execute(WriteView view) {
-      share.resize(bodyBytes); // it may run more than once
-      return ((OperationResult.Reverted) work.run(view).results().getFirst()).summary();
-    }
-
-    @Override
-    public WriteResponse toResponse(RevertSummary summary, long revision, long durable) {
-      return WriteResponse.ok(RevertResponse.of(summary, scope, revision, durable));
-    }
+            WorkPools.isLarge(share, revert),
+            view -> {
+              share.resize(bodyBytes); // releases the writes of an earlier attempt
+              return ((OperationResult.Reverted) work.run(view).results().getFirst()).summary();
+            },
+            (summary, revision, durable) ->
+                WriteResponse.ok(RevertResponse.of(summary, scope, revision, durable))));
   }
 
   /** A request, with the parts of its commit that it leaves as they are. */

@@ -3,7 +3,6 @@ package io.varve.web.data;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.security.access.Action;
-import io.varve.txn.WriteView;
 import io.varve.txn.ops.Condition;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
@@ -13,7 +12,7 @@ import io.varve.web.auth.Requires;
 import io.varve.web.data.TxnRequest.CompareJson;
 import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.data.write.RevisionPlaceholder;
-import io.varve.web.data.write.WriteCommand;
+import io.varve.web.data.write.WriteCommand.InNewTransaction;
 import io.varve.web.data.write.WriteExecutor;
 import io.varve.web.data.write.WriteResponse;
 import io.varve.web.http.FieldValidation;
@@ -85,36 +84,25 @@ final class TxnController {
     caller.requireSome(Action.READ); // even for empty lists
     TransactionOptions labeled = options.labelled(FieldValidation.label(body.label()));
     var work = new MeteredTxn(request.budget(), limits, conditions, success, failure);
-    writes.run(request, response, new TxnCommand(labeled, work, body));
+    writes.run(
+        request,
+        response,
+        new InNewTransaction<>(
+            labeled,
+            work.isLarge(),
+            work::run,
+            (result, revision, durable) -> toResponse(body, result, revision, durable)));
   }
 
-  /** Runs one of the two lists of operations in {@code body}. */
-  private record TxnCommand(TransactionOptions options, MeteredTxn work, TxnRequest body)
-      implements WriteCommand.InNewTransaction<ConditionalTxn.Result> {
-    @Override
-    public ConditionalTxn.Result execute(WriteView view) {
-      return work.run(view);
-    }
-
-    @Override
-    public WriteResponse toResponse(ConditionalTxn.Result result, long revision, long durable) {
-      return WriteResponse.ok(TxnController.toResponse(body, result, revision, durable));
-    }
-
-    @Override
-    public boolean isLarge() {
-      return work.isLarge();
-    }
-  }
-
-  private static TxnResponse toResponse(
+  private static WriteResponse toResponse(
       TxnRequest body, ConditionalTxn.Result result, long revision, long durable) {
     List<@Nullable OperationJson> done = result.succeeded() ? body.success() : body.failure();
-    return new TxnResponse(
-        result.succeeded(),
-        revision,
-        durable,
-        ResultJson.of(done == null ? List.of() : done, result.results(), revision));
+    return WriteResponse.ok(
+        new TxnResponse(
+            result.succeeded(),
+            revision,
+            durable,
+            ResultJson.of(done == null ? List.of() : done, result.results(), revision)));
   }
 
   @Schema(description = "The result of a transaction.")
@@ -143,26 +131,10 @@ final class TxnController {
     List<Operation> pop = List.of(body.toOperation("body", limits));
     request.caller().requireOperations(pop);
     var work = new MeteredTxn(request.budget(), limits, List.of(), pop, List.of());
-    writes.run(request, response, new PopCommand(options, work));
-  }
-
-  /** Reads and deletes the first entries of a range. */
-  private record PopCommand(TransactionOptions options, MeteredTxn work)
-      implements WriteCommand.InNewTransaction<OperationResult.Popped> {
-    @Override
-    public OperationResult.Popped execute(WriteView view) {
-      return (OperationResult.Popped) work.run(view).results().getFirst();
-    }
-
-    @Override
-    public WriteResponse toResponse(OperationResult.Popped popped, long revision, long durable) {
-      return WriteResponse.ok(PopResponse.of(popped, revision, durable));
-    }
-
-    @Override
-    public boolean isLarge() {
-      return work.isLarge();
-    }
+    writes.run(
+        request,
+        response,
+        new InNewTransaction<>(options, work.isLarge(), work::run, PopResponse::of));
   }
 
   @Schema(description = "The entries that a pop has removed.")
@@ -173,9 +145,10 @@ final class TxnController {
       @JsonSerialize(using = RevisionPlaceholder.Writer.class) long durableRevision,
       @Doc("The removed entries, in the order of keys.") List<EntryJson> entries,
       @Nullable Boolean more) {
-    static PopResponse of(OperationResult.Popped popped, long revision, long durable) {
-      ResultJson.PopResult result = ResultJson.PopResult.of(popped, revision);
-      return new PopResponse(revision, durable, result.entries(), result.more());
+    static WriteResponse of(ConditionalTxn.Result done, long revision, long durable) {
+      var result =
+          ResultJson.PopResult.of((OperationResult.Popped) done.results().getFirst(), revision);
+      return WriteResponse.ok(new PopResponse(revision, durable, result.entries(), result.more()));
     }
   }
 }

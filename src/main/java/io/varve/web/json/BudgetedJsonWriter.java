@@ -1,6 +1,7 @@
 package io.varve.web.json;
 
 import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WorkPools;
 import jakarta.servlet.ServletResponse;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
@@ -11,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectWriter;
 
 /**
  * Writes JSON for a client without exceeding the byte budget. JSON may be six times as long as the
@@ -51,6 +53,15 @@ public final class BudgetedJsonWriter {
       buffer.release();
       return new BudgetedJsonWriter(content, null);
     }
+  }
+
+  /** Buffers the JSON of a response with {@code items} items. A pool writes a large response. */
+  public static BudgetedJsonWriter ofResponse(
+      Object body, int items, ByteBudget.Share share, ObjectWriter writer, WorkPools pools) {
+    Content content = out -> writer.writeValue(out, body);
+    return WorkPools.isLarge(share, items)
+        ? pools.next(() -> of(share, content))
+        : of(share, content);
   }
 
   /** Returns the length in bytes, or -1 if the length is unknown until the JSON is sent. */

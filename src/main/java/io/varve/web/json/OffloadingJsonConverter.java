@@ -1,7 +1,5 @@
 package io.varve.web.json;
 
-import io.varve.web.limits.Bulkhead;
-import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.request.ApiRequest;
 import java.io.IOException;
@@ -59,11 +57,9 @@ final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {
       @Nullable Map<String, Object> hints)
       throws IOException {
     if (response instanceof OffloadableResponse pooled) {
-      ByteBudget.Share share = currentRequest().budget();
-      Bulkhead.Call<BudgetedJsonWriter, RuntimeException> write =
-          () -> BudgetedJsonWriter.of(share, out -> writer.writeValue(out, response));
       BudgetedJsonWriter body =
-          WorkPools.isLarge(share, pooled.itemCount()) ? pools.next(write) : write.run();
+          BudgetedJsonWriter.ofResponse(
+              response, pooled.itemCount(), currentRequest().budget(), writer, pools);
       if (body.length() >= 0) {
         message.getHeaders().setContentLength(body.length());
       }

@@ -12,9 +12,7 @@ import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.json.BudgetedJsonWriter;
 import io.varve.web.json.NdjsonOutput;
-import io.varve.web.limits.Bulkhead;
 import io.varve.web.limits.Bulkheads;
-import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.request.ApiRequest;
@@ -111,10 +109,7 @@ final class TransactionOperations {
   /** Sends {@code body} as JSON. If its {@code results} are large, a pool writes the JSON. */
   void send(ApiRequest request, HttpServletResponse response, Object body, int results)
       throws IOException {
-    ByteBudget.Share share = request.budget();
-    Bulkhead.Call<BudgetedJsonWriter, RuntimeException> write =
-        () -> BudgetedJsonWriter.of(share, out -> writer.writeValue(out, body));
-    BudgetedJsonWriter json = WorkPools.isLarge(share, results) ? pools.next(write) : write.run();
+    var json = BudgetedJsonWriter.ofResponse(body, results, request.budget(), writer, pools);
     response.setContentType(MediaType.APPLICATION_JSON_VALUE);
     json.sendAsBody(response);
   }

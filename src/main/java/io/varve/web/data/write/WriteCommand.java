@@ -5,6 +5,7 @@ import io.varve.txn.Requester;
 import io.varve.txn.WriteView;
 import io.varve.txn.interactive.TransactionRegistry;
 import io.varve.txn.options.TransactionOptions;
+import java.util.function.Function;
 
 /**
  * Describes the write that a request asks for, and builds the response. A controller creates one
@@ -19,12 +20,26 @@ public sealed interface WriteCommand<T> {
   /** Whether the write may take long, so that it runs on a pool and not on the request's thread. */
   boolean isLarge();
 
-  /** A write that runs in a transaction of its own. */
-  non-sealed interface InNewTransaction<T> extends WriteCommand<T> {
-    TransactionOptions options();
+  /** Implements {@link WriteCommand#toResponse}. */
+  interface Responder<T> {
+    WriteResponse toResponse(T result, long revision, long durableRevision);
+  }
 
-    /** Reads and writes. This method is called again after a conflict. */
-    T execute(WriteView view);
+  /**
+   * A write that runs in a transaction of its own.
+   *
+   * @param work reads and writes; it is called again after a conflict
+   */
+  record InNewTransaction<T>(
+      TransactionOptions options,
+      boolean isLarge,
+      Function<WriteView, T> work,
+      Responder<T> responder)
+      implements WriteCommand<T> {
+    @Override
+    public WriteResponse toResponse(T result, long revision, long durableRevision) {
+      return responder.toResponse(result, revision, durableRevision);
+    }
   }
 
   /** The commit of an interactive transaction, which is admitted even if the table is full. */

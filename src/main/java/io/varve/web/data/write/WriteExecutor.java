@@ -211,7 +211,7 @@ public final class WriteExecutor {
                 write.options().attributedTo(attribution),
                 view -> {
                   responder.setReadRevision(response, view.readRevision());
-                  return write.execute(view);
+                  return write.work().apply(view);
                 },
                 this);
       };
