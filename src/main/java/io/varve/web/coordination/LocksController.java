@@ -43,14 +43,8 @@ final class LocksController {
       summary = "Acquire a lock",
       description =
           "Waits up to `maxWait`, behind the earlier waiters. The token is higher than all earlier"
-              + " tokens of the lock. The response is 412 while a client of version 0.4.0 uses the"
-              + " lock.")
-  @ApiErrors({
-    ErrorCode.PRECONDITION_FAILED,
-    ErrorCode.CALL_FINISHED,
-    ErrorCode.DISK_FULL,
-    ErrorCode.WRITE_STALL
-  })
+              + " tokens of the lock.")
+  @ApiErrors({ErrorCode.CALL_FINISHED, ErrorCode.DISK_FULL, ErrorCode.WRITE_STALL})
   @ApiResult(
       value = "The lock was acquired, or the wait has ended.",
       body = LockJson.Acquired.class)

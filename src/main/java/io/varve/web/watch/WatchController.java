@@ -127,11 +127,6 @@ final class WatchController {
               + " hour at most.",
       example = "3f2a9c01d4e5b678")
   @Parameter(
-      name = "follower",
-      deprecated = true,
-      description = "The former name of the parameter `mirror`, which mirrors of version 0.3 send.",
-      example = "3f2a9c01d4e5b678")
-  @Parameter(
       name = "Last-Event-ID",
       in = ParameterIn.HEADER,
       description =

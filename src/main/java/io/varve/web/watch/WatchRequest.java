@@ -125,12 +125,11 @@ record WatchRequest(
   }
 
   private static @Nullable StoreId mirror(QueryParameters query) {
-    String name = query.has("mirror") ? "mirror" : "follower";
-    String text = query.text(name);
+    String text = query.text("mirror");
     try {
       return text == null ? null : new StoreId(text);
     } catch (IllegalArgumentException _) {
-      throw StoreErrors.malformed(name, "This must be the id of a store.");
+      throw StoreErrors.malformed("mirror", "This must be the id of a store.");
     }
   }
 

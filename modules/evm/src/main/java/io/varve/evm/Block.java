@@ -17,8 +17,8 @@ import java.util.List;
  * @param baseRevision the revision of the state on which the block's transactions started
  * @param sizeBytes the length of the block in Ethereum's encoding
  * @param transactions the hashes of the block's transactions, in order
- * @param hasSystemCalls whether the block began with the system calls of its fork, which blocks of
- *     Varve 0.2.0 did not
+ * @param hasSystemCalls whether the block began with the system calls of its fork, which older
+ *     blocks did not
  */
 public record Block(
     BlockHeader header,

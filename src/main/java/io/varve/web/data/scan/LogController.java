@@ -156,7 +156,8 @@ final class LogController {
       @Doc(
               "How many keys the commit changed in the whole store, including pruned and erased"
                   + " keys. Omitted unless the caller may read all keys. Also omitted for a commit"
-                  + " of version 0.4.0, and for a deleted range until it is flushed.")
+                  + " that is stored without this number, and for a deleted range until it is"
+                  + " flushed.")
           @Doc.Example("3")
           @Nullable Long keyCount) {
 

@@ -11,8 +11,8 @@ import io.varve.cli.output.Plurals;
  */
 final class EndMarkValidator {
   private static final String REMEDY =
-      " Export it again. To import a file that was edited, or that Varve 0.2.0 or another program"
-          + " wrote, add --no-end-mark.";
+      " Export it again. To import a file that was edited, or that never had an end mark,"
+          + " add --no-end-mark.";
 
   private final boolean isChecked;
   private long entries;

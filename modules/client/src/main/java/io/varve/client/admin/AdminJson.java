@@ -37,12 +37,10 @@ final class AdminJson {
 
   private AdminJson() {}
 
-  /** A server of version 0.4.0 sends only the name and the actions. */
   static CallerInfo caller(JsonNode json) {
-    String name = ResponseJson.text(json, "name");
     return new CallerInfo(
-        json.path("author").asString(name),
-        json.path("id").asString(name),
+        ResponseJson.text(json, "author"),
+        ResponseJson.text(json, "id"),
         ResponseJson.list(json.path("groups"), JsonNode::stringValue),
         rights(json),
         ResponseJson.list(json.path("secrets"), ResponseJson::range),

@@ -23,8 +23,8 @@ public record LogPage(List<Item> commits, @Nullable Revision next, Revision prun
    * @param writes the first of the requested keys that have a version of this commit, in order
    * @param more whether there are more such keys
    * @param keyCount how many keys the commit changed in the whole store, including those whose
-   *     versions were removed since. Null for a commit that version 0.4.0 has flushed, and for a
-   *     deleted range until it is flushed
+   *     versions were removed since. Null for a commit that is stored without this number, and for
+   *     a deleted range until it is flushed
    */
   public record Item(
       Revision revision,
