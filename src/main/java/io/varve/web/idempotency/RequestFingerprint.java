@@ -21,7 +21,7 @@ import java.util.Objects;
  * the fingerprint is the SHA-256 of the type and of the hash just described.
  *
  * @param bytes the fingerprint, {@link #BYTES} long
- * @param untyped the fingerprint without the type, which earlier versions stored with responses
+ * @param untyped the fingerprint without the type, which older idempotency records have
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
 public record RequestFingerprint(byte[] bytes, byte[] untyped) {
@@ -58,7 +58,7 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
       add(digest, String.join(",", Collections.list(request.getHeaders(condition))));
     }
     String expires = request.getHeader(ExpiryParser.HEADER);
-    if (expires != null) { // without it the fingerprint is that of earlier versions
+    if (expires != null) {
       add(digest, expires);
     }
     String message = MessageHeader.of(request);
@@ -91,10 +91,7 @@ public record RequestFingerprint(byte[] bytes, byte[] untyped) {
     return ByteBuffer.wrap(stored).getLong();
   }
 
-  /**
-   * Whether {@code stored} is the fingerprint of this request, computed by this or an earlier
-   * version.
-   */
+  /** Whether {@code stored} is the fingerprint of this request, with or without its type. */
   public boolean matches(byte[] stored) {
     return Arrays.equals(stored, bytes) || Arrays.equals(stored, untyped);
   }

@@ -55,10 +55,6 @@ public final class CoordinationTable {
     this.storage = storage;
   }
 
-  public boolean isSupported() {
-    return true;
-  }
-
   /** Applies the rows of a commit. The caller holds the commit lock. */
   public void apply(Commit commit) {
     for (Write row : commit.coordinationRows()) {

@@ -16,10 +16,6 @@ public final class CoordinationErrors {
             .formatted(id, queue));
   }
 
-  static StoreException notSupported() {
-    return StoreErrors.unavailable("Locks and queues are not supported.");
-  }
-
   public static StoreException lockLost(ResourceName lock, long token) {
     return StoreErrors.of(
         ErrorCode.LOCK_LOST,

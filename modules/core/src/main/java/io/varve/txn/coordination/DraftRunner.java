@@ -158,13 +158,6 @@ final class DraftRunner {
     return new CoordinationCommit(this, demand, plan);
   }
 
-  /** Throws unless all members know these rows. */
-  void requireSupported() {
-    if (!isInUse && !read(_ -> isInUse) && !table.isSupported()) {
-      throw CoordinationErrors.notSupported();
-    }
-  }
-
   @Nullable CommitTicket order(Predicate<Draft> plan, CoordinationCommit.Ordering ordering) {
     return this.<@Nullable CommitTicket>read(
         draft -> {
@@ -208,7 +201,6 @@ final class DraftRunner {
    */
   <T> @Nullable Granted<T> await(
       Key line, LeaseRequest request, boolean keepsPlace, Function<Draft, Optional<T>> plan) {
-    requireSupported();
     WaitLines.Waiter waiter =
         read(_ -> Optional.ofNullable(lines.join(line, request))).orElseThrow(DraftRunner::tooMany);
     boolean hasTimedOut = false;

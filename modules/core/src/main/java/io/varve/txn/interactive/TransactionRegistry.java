@@ -223,14 +223,14 @@ public final class TransactionRegistry {
    */
   private boolean admitOutcome(String owner, boolean isNumbered) {
     IdempotencyTable table = store.idempotency();
-    IdempotencyAccount requests = table.requestsOf(owner);
+    IdempotencyAccount requests = IdempotencyAccount.ofRequests(owner);
     // The owner's share counts their open transactions too.
     long promised = owner.isEmpty() ? 0 : places.usedBy(owner);
     if (!isNumbered) {
       table.requireCapacityBeside(requests, promised);
       return false;
     }
-    IdempotencyAccount slots = table.slotsOf(owner);
+    IdempotencyAccount slots = IdempotencyAccount.ofSlots(owner);
     if (!table.hasSlotForCommit(slots)) {
       table.requireCapacity(slots);
     }
@@ -433,7 +433,7 @@ public final class TransactionRegistry {
     }
     if (!last.isInSlot() && transaction.options().isolation() != Isolation.READ_ONLY) {
       IdempotencyRecord outcome = commitRecord(called.ref(), ahead, durableWithCommit);
-      records.add(store.idempotency().requestsOf(called.ref().owner()).charge(outcome));
+      records.add(IdempotencyAccount.ofRequests(called.ref().owner()).charge(outcome));
     }
     return switch (transaction.commit(records)) {
       case CommitResult.Committed committed -> {
