@@ -1,6 +1,5 @@
 package io.varve.config.settings.binding;
 
-import io.varve.cli.output.UsageErrors;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -74,12 +73,28 @@ public final class KnownSettings {
     String nearest =
         settings.stream()
             .map(setting -> setting.nameFor(written))
-            .min(
-                Comparator.comparingInt(
-                    name -> UsageErrors.editDistance(wanted, name.replaceAll("[.-]", ""))))
+            .min(Comparator.comparingInt(name -> distance(wanted, name.replaceAll("[.-]", ""))))
             .orElseThrow();
     return "The setting %s is not known; the nearest one is %s."
         .formatted(written.name(), written.isVariable() ? RawSetting.toVariable(nearest) : nearest);
+  }
+
+  /** Returns the Levenshtein distance. */
+  private static int distance(String from, String to) {
+    int[] row = new int[to.length() + 1];
+    for (int j = 0; j < row.length; j++) {
+      row[j] = j;
+    }
+    for (int i = 1; i <= from.length(); i++) {
+      int diagonal = row[0];
+      row[0] = i;
+      for (int j = 1; j < row.length; j++) {
+        int replaced = diagonal + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
+        diagonal = row[j];
+        row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
+      }
+    }
+    return row[to.length()];
   }
 
   private record Setting(String name, Class<?> type) {

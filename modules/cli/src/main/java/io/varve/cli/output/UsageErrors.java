@@ -77,14 +77,14 @@ public final class UsageErrors {
                     .filter(
                         name ->
                             (letters > 2 && name.startsWith(word))
-                                || editDistance(word, name) <= tolerance)
-                    .min(Comparator.comparingInt(name -> editDistance(word, name))))
+                                || distance(word, name) <= tolerance)
+                    .min(Comparator.comparingInt(name -> distance(word, name))))
         .map(name -> " Did you mean '" + name + "'?")
         .orElse("");
   }
 
   /** Returns the edit distance, in which swapping two adjacent letters is one edit. */
-  public static int editDistance(String from, String to) {
+  private static int distance(String from, String to) {
     int[][] edits = new int[from.length() + 1][to.length() + 1];
     for (int i = 0; i <= from.length(); i++) {
       for (int j = 0; j <= to.length(); j++) {
