@@ -86,8 +86,10 @@ final class ArchitectureTest {
                   "backpressure",
                   "checkpoint")),
           Map.entry("mirror", Set.of("model", "log", "txn", "store", "client")),
-          Map.entry("checkpoint", Set.of("model", "storage", "mvcc", "txn")),
-          Map.entry("backup", Set.of("model", "clock", "storage", "log", "mvcc", "checkpoint")),
+          Map.entry("checkpoint", Set.of("model", "storage", "mvcc", "migration", "txn")),
+          Map.entry(
+              "backup",
+              Set.of("model", "clock", "storage", "log", "mvcc", "migration", "checkpoint")),
           Map.entry(
               "jobs",
               Set.of("model", "clock", "mvcc", "txn", "store", "backpressure", "checkpoint")),

@@ -51,7 +51,7 @@ public final class CachedStoreStats {
         found.stream().map(Checkpoint::manifest).filter(Objects::nonNull).findFirst().orElse(null);
   }
 
-  /** Returns the number of flushed keys, or NaN while an older store is converted. */
+  /** Returns the number of flushed keys, or NaN if an older store is only being read. */
   double keys() {
     KeyCounter.Result counted = sessions.latest().store().keyCounter().flushed();
     return counted.revision() == null ? Double.NaN : counted.keys();

@@ -4,6 +4,7 @@ import io.varve.checkpoint.DataDirectoryRestore;
 import io.varve.checkpoint.OfflineVerifier;
 import io.varve.cli.DirectoryCheck;
 import io.varve.cluster.raft.RaftLogCheck;
+import io.varve.migration.Migrations;
 import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
@@ -22,7 +23,9 @@ public final class CheckCommand implements DirectoryCheck {
     OfflineVerifier verifier =
         new OfflineVerifier(
             (database, infoLogs) ->
-                RocksDbStorageService.openReadOnly(RocksDbSettings.defaults(database), infoLogs));
+                Migrations.view(
+                    RocksDbStorageService.openReadOnly(
+                        RocksDbSettings.defaults(database), infoLogs)));
     if (OfflineVerifier.isCheckpoint(directory)) {
       return print(ofCheckpoints(List.of(verifier.verify(directory))), out);
     }

@@ -85,9 +85,9 @@ final class StoreCheck {
     return findings;
   }
 
-  private void compareTables(StorageService storage) {
-    try {
-      TableComparison.run(storage);
+  private void compareTables(RocksDbStorageService storage) {
+    try (StorageService view = Migrations.view(storage)) {
+      TableComparison.run(view);
     } catch (StoreException e) {
       findings.add(
           new Finding(
@@ -106,11 +106,10 @@ final class StoreCheck {
   }
 
   private MvccStore open(RocksDbStorageService storage) {
-    Migrations.requireReadable(
-        storage,
-        StoreErrors.unavailable(
-            "The log of this store has an older format, and can be checked only after an upgrade."
-                + " Start the server on the store once."));
+    InstantSource clock = InstantSource.fixed(Instant.EPOCH); // so that nothing has expired
+    var options = new CommitLogOptions(new UnclaimedLogs(logs), LogSettings.DEFAULT_SEGMENT_BYTES);
+    Migrations.View view =
+        Migrations.view(storage, MvccSettings.defaults(directory).with(options), clock);
     MvccListener warnings =
         new MvccListener() {
           @Override
@@ -119,10 +118,9 @@ final class StoreCheck {
           }
         };
     return MvccStoreFactory.openReadOnly(
-        storage,
-        MvccSettings.defaults(directory)
-            .with(new CommitLogOptions(new UnclaimedLogs(logs), LogSettings.DEFAULT_SEGMENT_BYTES)),
-        InstantSource.fixed(Instant.EPOCH), // so that nothing has expired
+        view.storage(),
+        view.settings(),
+        clock,
         warnings,
         null,
         StoreErrors.unavailable("The store is only being checked."));

@@ -18,7 +18,6 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.RestorePreparer;
 import io.varve.mvcc.schema.StoreMeta;
-import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
@@ -62,7 +61,7 @@ final class LogFamilyMigrationTest {
     clock = InstantSource.fixed(RecordedResponses.read(release.resolve("store.json")).time());
     try (var storage = RocksDbStorageService.openReadOnly(engine, release);
         StorageIterator log = storage.iterateRetiredFamily()) {
-      flushed = VersionedKeyCodec.flushed(storage);
+      flushed = ConversionState.read(storage).table().flushed();
       log.seekToLast();
       last = ByteBuffer.wrap(log.key()).getLong();
     }
@@ -75,7 +74,7 @@ final class LogFamilyMigrationTest {
       assertThat(storage.files())
           .anyMatch(file -> file.name().endsWith(".sst") && file.rows() == null);
 
-      var _ = Migrations.run(storage, MvccSettings.defaults(store), clock);
+      Migrations.run(storage, engine.directory(), MvccSettings.defaults(store), clock);
 
       assertThat(storage.files())
           .noneMatch(file -> file.name().endsWith(".sst") && file.rows() == null);
@@ -92,8 +91,9 @@ final class LogFamilyMigrationTest {
     Path other = release.resolve("other");
     FileSystemUtils.copyRecursively(store, other);
     var otherEngine = RocksDbSettings.defaults(other.resolve("db"));
-    Migrations.run(RocksDbStorageService.open(otherEngine), MvccSettings.defaults(other), clock)
-        .close();
+    try (var storage = RocksDbStorageService.open(otherEngine)) {
+      Migrations.run(storage, otherEngine.directory(), MvccSettings.defaults(other), clock);
+    }
     FileSystemUtils.copyRecursively(other.resolve("log"), store.resolve("log"));
     try (Stream<Path> files = Files.walk(store.resolve("log"))) {
       for (Path segment : files.filter(file -> file.toString().endsWith(".log")).toList()) {
@@ -120,8 +120,11 @@ final class LogFamilyMigrationTest {
         };
     MvccSettings settings = MvccSettings.defaults(store).with(new CommitLogOptions(full, 1 << 20));
 
-    // Opened read-only, the store would show an earlier state.
-    assertThatThrownBy(() -> open(settings).close()).hasMessageContaining("space");
+    try (MvccStore opened = open(settings)) {
+      assertThat(opened.state()).isEqualTo(StoreState.READ_ONLY);
+      assertThat(opened.stateReason()).contains("space");
+      assertThat(opened.visible().value()).isEqualTo(last);
+    }
 
     assertOpensAt(last);
   }
@@ -142,7 +145,7 @@ final class LogFamilyMigrationTest {
   /** A checkpoint of 0.1.0 has the log records of the commits that ran while it was made. */
   @Test
   void run_onARestoredCopy_ignoresTheLaterCommits() {
-    try (var copy = RocksDbStorageService.open(engine)) {
+    try (var copy = Migrations.openCopy(engine)) {
       Instant now = clock.instant();
       var _ =
           RestorePreparer.prepare(copy, new Revision(flushed), now, now, StoreId.of(7), last, null);

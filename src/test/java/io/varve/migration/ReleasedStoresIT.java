@@ -10,7 +10,6 @@ import io.varve.model.Key;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.schema.TableState;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
@@ -241,10 +240,10 @@ final class ReleasedStoresIT {
     return port;
   }
 
-  private TableState tableState(Path database) {
+  private ConversionState tableState(Path database) {
     try (StorageService storage =
         RocksDbStorageService.openReadOnly(RocksDbSettings.defaults(database), empty)) {
-      return TableState.read(storage);
+      return ConversionState.read(storage);
     }
   }
 

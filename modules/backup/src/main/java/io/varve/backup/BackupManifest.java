@@ -22,8 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param ceiling the highest revision that the store had reserved
  * @param formatVersion the version of the on-disk format
- * @param hasCopy whether the manifest was also written to {@link BackupCheckpoint#COPIES}, which
- *     version 0.3.0 did not do
+ * @param hasCopy whether the manifest was also written to {@link BackupCheckpoint#COPIES}
  * @param erasedTo the revision of the newest erasure whose data the checkpoint does not have, or 0
  */
 record BackupManifest(

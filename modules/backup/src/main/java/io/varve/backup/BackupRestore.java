@@ -4,6 +4,7 @@ import io.varve.checkpoint.CheckpointEngine;
 import io.varve.checkpoint.RestoreSource;
 import io.varve.log.LogRecord;
 import io.varve.log.codec.BatchCodec;
+import io.varve.migration.Formats;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
@@ -12,7 +13,6 @@ import io.varve.model.history.ClockError;
 import io.varve.mvcc.LogImport;
 import io.varve.mvcc.schema.ClockErrorTable;
 import io.varve.mvcc.schema.LostRevisionTable;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.StorageService;
 import java.io.IOException;
@@ -223,9 +223,7 @@ record BackupRestore(
 
   private void download(
       ObjectStore objects, StoreId storeId, BackupManifest manifest, Path database) {
-    if (!StoreFormat.isKnown(manifest.formatVersion())) {
-      throw StoreErrors.unknownFormat(manifest.formatVersion(), StoreFormat.NEWEST);
-    }
+    Formats.require(manifest.formatVersion());
     RestoreSource.requireSpace(database, manifest.totalBytes() + keepFreeBytes);
     var _ =
         manifest.files().stream()

@@ -2,10 +2,9 @@ package io.varve.backup;
 
 import io.varve.log.LogRecord;
 import io.varve.log.codec.RecordListCodec;
-import io.varve.model.StoreErrors;
+import io.varve.migration.Formats;
 import io.varve.model.StoreId;
 import io.varve.model.io.Sha256;
-import io.varve.mvcc.schema.StoreFormat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -82,10 +81,7 @@ record LogObject(long previous, long last, long upToMs) implements Comparable<Lo
       throw BackupErrors.damaged(path(storeId), "was cut or changed, or is from another backup");
     }
     ByteBuffer fields = ByteBuffer.wrap(content, 0, end);
-    int formatVersion = fields.getInt();
-    if (!StoreFormat.isKnown(formatVersion)) {
-      throw StoreErrors.unknownFormat(formatVersion, StoreFormat.NEWEST);
-    }
+    Formats.require(fields.getInt());
     List<LogRecord> records = RecordListCodec.read(fields);
     long at = previous;
     for (LogRecord logged : records) {

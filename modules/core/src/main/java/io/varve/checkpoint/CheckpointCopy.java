@@ -1,11 +1,11 @@
 package io.varve.checkpoint;
 
+import io.varve.migration.Formats;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.model.io.Sha256;
-import io.varve.mvcc.schema.StoreFormat;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,10 +90,7 @@ public final class CheckpointCopy {
    * BACKUP_DAMAGED} and {@code UNKNOWN_FORMAT}.
    */
   public void verifyContent(Path database, CheckpointReader reader) {
-    if (!StoreFormat.isKnown(manifest.formatVersion())) {
-      throw StoreErrors.unknownCheckpointFormat(
-          manifest.id(), manifest.formatVersion(), StoreFormat.NEWEST);
-    }
+    Formats.requireOfCheckpoint(manifest.id(), manifest.formatVersion());
     List<String> problems = new ArrayList<>();
     var _ = new CheckpointVerifier(reader).compareContent(database, manifest, problems);
     if (!problems.isEmpty()) {

@@ -6,12 +6,12 @@ import java.nio.file.Path;
 /** Opens databases of the storage engine other than the running store. */
 public interface CheckpointEngine {
   /**
-   * Opens a database without changing it; the engine writes its text log to {@code
-   * infoLogDirectory}.
+   * Opens a database without changing it, and shows it as migrated; the engine writes its text log
+   * to {@code infoLogDirectory}.
    */
   StorageService openReadOnly(Path database, Path infoLogDirectory);
 
-  /** Opens a database for reading and writing, as the store is opened. */
+  /** Opens the copy of a checkpoint for reading and writing, and migrates it. */
   StorageService open(Path database);
 
   /**

@@ -116,6 +116,7 @@ final class CheckpointRestorer {
       disk.deleteTree(staging);
       disk.createDirectories(staging);
       RestoreSource.Copy copy = copying.apply(staging);
+      engine.open(staging).close(); // migrates an older copy while the store still serves
       RestoredCheckpoint restored =
           swap.whileClosed(lastAssigned -> install(copy, staging, mark, lastAssigned));
       log.info(

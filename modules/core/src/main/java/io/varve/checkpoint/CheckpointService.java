@@ -1,5 +1,6 @@
 package io.varve.checkpoint;
 
+import io.varve.migration.Formats;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
@@ -10,7 +11,6 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.ScrubTask;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.mvcc.recovery.CheckpointDescriptor;
-import io.varve.mvcc.schema.StoreFormat;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -373,7 +373,7 @@ public final class CheckpointService {
 
   private boolean hasOtherFormat(CheckpointId id) {
     CheckpointManifest manifest = ManifestFile.read(pathOf(id));
-    return manifest != null && !StoreFormat.isKnown(manifest.formatVersion());
+    return manifest != null && !Formats.isKnown(manifest.formatVersion());
   }
 
   private @Nullable CheckpointId newestValid(Predicate<CheckpointId> isIntact) {
@@ -516,8 +516,8 @@ public final class CheckpointService {
   }
 
   /**
-   * Adds the line for the target of {@code source} if an earlier start has restored that source
-   * without writing the line, as version 0.5.0 did. Needs exclusive use of the data directory.
+   * Adds the line for the target of {@code source} if the file RESTORED names that source, but
+   * lacks the line. Needs exclusive use of the data directory.
    */
   public void completeMarks(RestoreSource source) {
     String whole = source.nameWithoutTarget();

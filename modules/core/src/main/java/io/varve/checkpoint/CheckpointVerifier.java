@@ -1,12 +1,12 @@
 package io.varve.checkpoint;
 
+import io.varve.migration.Formats;
 import io.varve.model.PathRedactor;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.mvcc.read.StateDigest;
-import io.varve.mvcc.schema.StoreFormat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,9 +46,8 @@ final class CheckpointVerifier {
       problems.add("File " + ManifestFile.NAME + " is missing or not a valid manifest.");
     } else if (!manifest.id().equals(id.text())) {
       problems.add("The manifest belongs to another checkpoint.");
-    } else if (problems.isEmpty() && !StoreFormat.isKnown(manifest.formatVersion())) {
-      throw StoreErrors.unknownCheckpointFormat(
-          id.text(), manifest.formatVersion(), StoreFormat.NEWEST);
+    } else if (problems.isEmpty()) {
+      Formats.requireOfCheckpoint(id.text(), manifest.formatVersion());
     }
     StateDigest digest =
         manifest != null && problems.isEmpty()

@@ -1,6 +1,6 @@
 package io.varve.checkpoint;
 
-import io.varve.mvcc.schema.StoreFormat;
+import io.varve.migration.Formats;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -50,7 +50,7 @@ public final class OfflineVerifier {
   }
 
   private static boolean hasOtherFormat(@Nullable CheckpointManifest manifest) {
-    return manifest != null && !StoreFormat.isKnown(manifest.formatVersion());
+    return manifest != null && !Formats.isKnown(manifest.formatVersion());
   }
 
   private static long revision(Result result) {

@@ -7,7 +7,10 @@ import io.varve.model.MirroredRange;
 import io.varve.model.history.Erasure;
 import io.varve.model.history.Hold;
 import io.varve.model.history.Retention;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.RetentionState;
+import io.varve.model.history.SafePoints;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +24,8 @@ public sealed interface LogRecord
         LogRecord.ErasureOrder,
         LogRecord.HoldChange,
         LogRecord.PageTokenSecret,
-        LogRecord.RetentionChange,
-        LogRecord.RetentionStateChange,
-        LogRecord.MirrorsChange,
-        LogRecord.SafePointChange {
+        LogRecord.OfRetention,
+        LogRecord.MirrorsChange {
   /** The revision of the record, 1 or more. */
   long revision();
 
@@ -100,6 +101,12 @@ public sealed interface LogRecord
     }
   }
 
+  /** A record that changes the state of retention. */
+  sealed interface OfRetention extends LogRecord {
+    /** Returns the state after this record. */
+    RetentionState applyTo(RetentionState before);
+  }
+
   /**
    * Allows the stores of a cluster to prune versions. Reads at {@code upTo} or above still give the
    * same result on all stores.
@@ -107,7 +114,13 @@ public sealed interface LogRecord
    * @param upTo versions that were superseded at or below this revision may be pruned
    */
   record SafePointChange(long revision, long previous, long timeMs, long upTo)
-      implements LogRecord {}
+      implements OfRetention {
+    @Override
+    public RetentionState applyTo(RetentionState before) {
+      SafePoints raised = before.safePoints().raise(KeyRange.ALL, upTo);
+      return new RetentionState(before.policy(), List.of(), raised, before.orders());
+    }
+  }
 
   /**
    * The mirrored ranges from this revision on.
@@ -140,12 +153,25 @@ public sealed interface LogRecord
 
   /** The state of retention from this revision on. */
   record RetentionStateChange(long revision, long previous, long timeMs, RetentionState state)
-      implements LogRecord {}
+      implements OfRetention {
+    @Override
+    public RetentionState applyTo(RetentionState before) {
+      return state;
+    }
+  }
 
-  /**
-   * A single retention for all keys from this revision on, in the form that every format version
-   * can read.
-   */
+  /** A single retention for all keys from this revision on. */
   record RetentionChange(long revision, long previous, long timeMs, Retention retention)
-      implements LogRecord {}
+      implements OfRetention {
+    /** The keep-age that stands for "not set" in this kind of record. */
+    private static final Duration UNSET_AGE = Duration.ofMinutes(5);
+
+    @Override
+    public RetentionState applyTo(RetentionState before) {
+      return before.with(
+          retention.keepAge().equals(UNSET_AGE)
+              ? new RetentionPolicy(retention.keepVersions(), null, null, null)
+              : RetentionPolicy.of(retention));
+    }
+  }
 }

@@ -14,33 +14,30 @@ import io.varve.log.segment.SegmentedCommitLog;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.recovery.CommitLogOptions;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
-import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.StorageIterator;
-import io.varve.storage.rocksdb.RocksDbStorageService;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves the commit log of Varve 0.1.0 from a column family to log files. Each row of that column
  * family is a log record under its revision. All other rows of format 2 are valid in format 3.
  */
-record LogFamilyMigration(RocksDbStorageService storage) {
+record LogFamilyMigration(OlderStore store) implements Migration {
   /*
    * Raising the format is the commit point. Before it, the column family is the log, and the files
    * are written from the beginning. After it, the column family is only dropped. Varve 0.2.0 and
    * a restore also raise the format and leave the column family, whose values no erasure reaches.
    */
-  private static final Logger log = LoggerFactory.getLogger(LogFamilyMigration.class);
   private static final int BATCH_BYTES = 1 << 20;
+
+  /** The first format that keeps the commit log in files. */
+  private static final int LOG_FILES = 3;
 
   /**
    * The records that follow each other without a gap, from the flushed revision or an earlier one.
@@ -51,32 +48,50 @@ record LogFamilyMigration(RocksDbStorageService storage) {
    */
   private record Chain(long base, long end, boolean isWhole) {}
 
-  void run(MvccSettings settings, InstantSource clock) {
-    if (!storage.hasRetiredFamily()) {
-      return;
+  /** Drops the column family once it is no longer the log. */
+  record Drop(OlderStore store) implements Migration {
+    @Override
+    public boolean isDue() {
+      return store.engine().hasRetiredFamily();
     }
-    if (isTheLog()) {
-      move(settings, clock);
+
+    @Override
+    public void run() {
+      store.engine().dropRetiredFamily();
     }
-    storage.dropRetiredFamily();
+  }
+
+  @Override
+  public boolean isDue() {
+    return store.engine().hasRetiredFamily() && !store.raiseFormatTo(LOG_FILES).isEmpty();
+  }
+
+  /** The log in a checkpoint may have later commits, which must not be replayed. */
+  @Override
+  public void run() {
+    MvccSettings settings = store.settings();
+    if (settings != null) {
+      move(settings, store.clock());
+    }
+    store.storage().write(store.raiseFormatTo(LOG_FILES));
   }
 
   boolean hasUnflushedCommits() {
-    if (!storage.hasRetiredFamily() || !isTheLog()) {
+    if (!isDue()) {
       return false;
     }
-    try (StorageIterator rows = storage.iterateRetiredFamily()) {
-      rows.seek(StoreMeta.longs(VersionedKeyCodec.flushed(storage) + 1));
+    try (StorageIterator rows = store.engine().iterateRetiredFamily()) {
+      rows.seek(StoreMeta.longs(flushed() + 1));
       return rows.valid();
     }
   }
 
-  private boolean isTheLog() {
-    return new StoreFormat(new StoreMeta(storage)).version() == StoreFormat.OLDEST;
+  private long flushed() {
+    return ConversionState.read(store.storage()).table().flushed();
   }
 
   private void move(MvccSettings settings, InstantSource clock) {
-    StoreMeta meta = new StoreMeta(storage);
+    StoreMeta meta = new StoreMeta(store.storage());
     Chain chain = findChain();
     if (!chain.isWhole()) {
       if (!settings.acceptDataLoss()) {
@@ -87,7 +102,6 @@ record LogFamilyMigration(RocksDbStorageService storage) {
       // The start then records the revisions up to the ceiling as lost.
       meta.writeCeiling(new StoreMeta.Ceiling(meta.ceiling().revision(), true));
     }
-    log.info("Upgrading a store of Varve 0.1.0: moving its log to {}", settings.logs().directory());
     try {
       write(
           chain,
@@ -98,14 +112,13 @@ record LogFamilyMigration(RocksDbStorageService storage) {
       throw StoreErrors.io("create the log", String.valueOf(e.getMessage()), e);
     }
     meta.markLogCreated(meta.log());
-    new StoreFormat(meta).raiseTo(StoreFormat.LOG_FILES);
   }
 
   private Chain findChain() {
-    long flushed = VersionedKeyCodec.flushed(storage);
+    long flushed = flushed();
     long base = flushed;
     long last = -1;
-    try (StorageIterator rows = storage.iterateRetiredFamily()) {
+    try (StorageIterator rows = store.engine().iterateRetiredFamily()) {
       for (rows.seekToFirst(); rows.valid(); rows.next()) {
         LogRecord next = read(rows);
         if (next.previous() != last) {
@@ -137,7 +150,7 @@ record LogFamilyMigration(RocksDbStorageService storage) {
               threads.writer(),
               threads.preparer(),
               LogListener.NONE);
-      long baseTimeMs = chain.base() == 0 ? 0 : new TimeIndex(storage).timeOf(chain.base());
+      long baseTimeMs = chain.base() == 0 ? 0 : new TimeIndex(store.storage()).timeOf(chain.base());
       try (CommitLog files =
           SegmentedCommitLog.create(
               logs.directory().open(identity), settings, chain.base(), baseTimeMs)) {
@@ -147,7 +160,7 @@ record LogFamilyMigration(RocksDbStorageService storage) {
   }
 
   private void copy(Chain chain, CommitLog files) {
-    try (StorageIterator rows = storage.iterateRetiredFamily()) {
+    try (StorageIterator rows = store.engine().iterateRetiredFamily()) {
       rows.seek(StoreMeta.longs(chain.base() + 1));
       long copied = chain.base();
       while (copied < chain.end()) {

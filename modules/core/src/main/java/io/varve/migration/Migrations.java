@@ -1,50 +1,190 @@
 package io.varve.migration;
 
-import io.varve.model.api.StoreException;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.schema.StoreFormat;
-import io.varve.mvcc.schema.StoreMeta;
-import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageFile;
+import io.varve.storage.StorageService;
+import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The migrations that run before a store is opened. */
+/**
+ * The table of steps that bring a store of any release to the one state that the engine knows.
+ * Every database passes this class before the engine sees it: it is either migrated, or shown as if
+ * it were. Each method closes its database on failure, and throws {@code UNKNOWN_FORMAT} before it
+ * changes a row.
+ */
 public final class Migrations {
+  /*
+   * The format does not tell which steps are due, because earlier releases raised it on first use.
+   * Each step therefore inspects rows, at every opening. The commit log is replayed afterward, so
+   * the engine must still apply every kind of record that a release has logged.
+   */
+  private static final Logger log = LoggerFactory.getLogger(Migrations.class);
+
+  /** The newest format that Varve 0.5.0 reads. */
+  private static final int FORMAT = 10;
+
+  private static final long BATCH_BYTES = 128 << 20;
+
+  /**
+   * A row of the table.
+   *
+   * @param activity names the work in the server's log
+   * @param isInView whether a view runs the step. Such a step writes only single rows of {@code
+   *     meta}. The other steps change nothing that a reader of a view can see
+   */
+  private record Step(String activity, boolean isInView, Function<OlderStore, Migration> on) {}
+
+  private static final List<Step> STEPS =
+      List.of(
+          new Step("moving its commit log to files", true, LogFamilyMigration::new),
+          new Step("dropping the old commit log", false, LogFamilyMigration.Drop::new),
+          // Before any row changes that a release before 0.5.0 would misread.
+          new Step("raising its format", true, rows(store -> store.raiseFormatTo(FORMAT))),
+          new Step("merging its retention rows", true, rows(OlderRows::retention)),
+          new Step("moving its mirrored ranges", true, rows(OlderRows::mirroredRanges)),
+          new Step("dropping its outdated idempotency totals", true, rows(OlderRows::accounts)),
+          new Step("moving its live keys to the current table", false, TableConversion::new),
+          new Step("checking its expiry rows", false, ExpirySweep::new),
+          // Last, so that Varve 0.5.0 can open a store whose migration was refused or killed.
+          new Step("raising its format beyond Varve 0.5.0", false, rows(OlderRows::newestFormat)));
+
+  /**
+   * A store that is shown as if it were migrated.
+   *
+   * @param settings the settings with which to open {@code storage}, which locate its commit log
+   */
+  public record View(StorageService storage, MvccSettings settings) {}
 
   private Migrations() {}
 
   /**
-   * Migrates the store in {@code storage}, which is open for writing, and returns {@code storage}.
-   * Closes {@code storage} on failure.
+   * Migrates a store that is open for writing. Throws {@code DISK_FULL} if the disk lacks the
+   * space.
+   *
+   * @param database the directory of {@code engine}
    */
-  public static RocksDbStorageService run(
-      RocksDbStorageService storage, MvccSettings settings, InstantSource clock) {
-    try {
-      new LogFamilyMigration(storage).run(settings, clock);
-      var meta = new StoreMeta(storage);
-      if (meta.storeId() != null) {
-        StoreFormat.require(storage.get(ColumnFamily.META, StoreFormat.key()));
-        new StoreFormat(meta).raiseTo(StoreFormat.lowest(settings.logs().replication() != null));
+  public static void run(
+      RocksDbStorageService engine, Path database, MvccSettings settings, InstantSource clock) {
+    run(new OlderStore(engine, engine, sharedIn(database), settings, clock, BATCH_BYTES));
+  }
+
+  /** Opens the copy of a checkpoint for writing, and migrates it like a store. */
+  public static StorageService openCopy(RocksDbSettings database) {
+    RocksDbStorageService engine = RocksDbStorageService.open(database);
+    Predicate<StorageFile> isShared = sharedIn(database.directory());
+    run(new OlderStore(engine, engine, isShared, null, InstantSource.system(), BATCH_BYTES));
+    return engine;
+  }
+
+  static Predicate<StorageFile> sharedIn(Path database) {
+    return file -> {
+      try {
+        return (int) Files.getAttribute(database.resolve(file.name()), "unix:nlink") > 1;
+      } catch (IOException | UnsupportedOperationException _) {
+        return false; // a compaction has replaced the file, or the file system counts no links
       }
-      return storage;
+    };
+  }
+
+  static void run(OlderStore store) {
+    try {
+      store.requireKnownFormat();
+      store.requireSpace(
+          STEPS.stream()
+              .map(step -> step.on.apply(store))
+              .filter(Migration::isDue)
+              .mapToLong(Migration::bytesNeeded)
+              .sum());
+      for (Step step : STEPS) {
+        Migration migration = step.on.apply(store);
+        if (migration.isDue()) {
+          if (!store.isNew()) {
+            log.info("Upgrading the store: {}.", step.activity);
+          }
+          migration.run();
+        }
+      }
     } catch (RuntimeException | Error e) {
-      storage.close();
+      store.storage().close();
       throw e;
     }
   }
 
+  /** Returns a view of the flushed data of a database that is open for reading only. */
+  public static StorageService view(RocksDbStorageService engine) {
+    return view(engine, null, InstantSource.system(), () -> {});
+  }
+
   /**
-   * Closes {@code storage} and throws {@code refusal} if the store has commits that can be read
-   * only after {@link #run}.
+   * Returns a view of a store that is open for reading only. If the database itself has unflushed
+   * commits, they are copied to a temporary commit log, which lasts until the view is closed.
    */
-  public static void requireReadable(RocksDbStorageService storage, StoreException refusal) {
+  public static View view(
+      RocksDbStorageService engine, MvccSettings settings, InstantSource clock) {
+    TemporaryLog temporary;
     try {
-      if (new LogFamilyMigration(storage).hasUnflushedCommits()) {
-        throw refusal;
-      }
+      var store = new OlderStore(engine, engine, _ -> false, settings, clock, BATCH_BYTES);
+      store.requireKnownFormat();
+      temporary =
+          new LogFamilyMigration(store).hasUnflushedCommits() ? TemporaryLog.create() : null;
     } catch (RuntimeException | Error e) {
-      storage.close();
+      engine.close();
       throw e;
     }
+    if (temporary == null) {
+      return new View(view(engine), settings);
+    }
+    MvccSettings moved = settings.with(temporary.options());
+    return new View(view(engine, moved, clock, temporary::delete), moved);
+  }
+
+  private static StorageService view(
+      RocksDbStorageService engine,
+      @Nullable MvccSettings settings,
+      InstantSource clock,
+      Runnable afterClose) {
+    var view = new MigratedView(engine, afterClose);
+    try {
+      var store = new OlderStore(view, engine, _ -> false, settings, clock, BATCH_BYTES);
+      store.requireKnownFormat();
+      for (Step step : STEPS) {
+        Migration migration = step.on.apply(store);
+        if (step.isInView && migration.isDue()) {
+          migration.run();
+        }
+      }
+      view.seal();
+      return view;
+    } catch (RuntimeException | Error e) {
+      view.close();
+      throw e;
+    }
+  }
+
+  /** Returns a step that writes one batch, and is due while that batch has a row. */
+  private static Function<OlderStore, Migration> rows(Function<OlderStore, StorageBatch> batch) {
+    return store ->
+        new Migration() {
+          @Override
+          public boolean isDue() {
+            return !batch.apply(store).isEmpty();
+          }
+
+          @Override
+          public void run() {
+            store.storage().write(batch.apply(store));
+          }
+        };
   }
 }

@@ -3,10 +3,7 @@ package io.varve.mvcc;
 import io.varve.commit.Watermarks;
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
-import io.varve.model.KeyRange;
 import io.varve.model.history.RetentionState;
-import io.varve.model.history.SafePoints;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -36,14 +33,7 @@ final class LoggedRetention {
     switch (logged) {
       case Commit _ -> lastCommit = logged.revision();
       case LogRecord.ErasureOrder _ -> lastErasure = logged.revision();
-      case LogRecord.RetentionStateChange change -> put(logged, change.state());
-      case LogRecord.RetentionChange change ->
-          put(logged, newest().with(RetentionState.policyOf(change.retention())));
-      case LogRecord.SafePointChange change -> {
-        RetentionState now = newest();
-        SafePoints raised = now.safePoints().raise(KeyRange.ALL, change.upTo());
-        put(logged, new RetentionState(now.policy(), List.of(), raised, now.orders()));
-      }
+      case LogRecord.OfRetention change -> put(logged, change.applyTo(newest()));
       default -> {}
     }
   }

@@ -92,7 +92,7 @@ final class MetadataLog {
     if (commits.lastOrdered() == 0 && !isReplica) {
       LogRecord unlogged = change.at(0, 0, 0);
       observer.metadataChanged(unlogged);
-      meta.write(StoreMeta.putState(new StorageBatch(), unlogged));
+      meta.write(meta.putStates(new StorageBatch(), List.of(unlogged)));
     } else {
       awaitDurable(order(change));
     }

@@ -12,7 +12,6 @@ import io.varve.mvcc.recovery.ReopenState;
 import io.varve.mvcc.recovery.SyncedRevisionFile;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
-import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageService;
 import java.time.InstantSource;
 import java.util.function.Consumer;
@@ -109,7 +108,6 @@ public final class MvccStoreFactory {
       StoreException reason) {
     OpenedLog log = null;
     try {
-      StoreFormat.require(storage.get(ColumnFamily.META, StoreFormat.key()));
       StoreId id = new StoreMeta(storage).storeId();
       if (id == null) {
         throw StoreErrors.corrupted("the copy has no store id.", null);

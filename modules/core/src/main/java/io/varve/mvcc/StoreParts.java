@@ -25,7 +25,6 @@ import io.varve.mvcc.gc.GarbageCompactor;
 import io.varve.mvcc.gc.GcSafePoint;
 import io.varve.mvcc.gc.LogTrimmer;
 import io.varve.mvcc.gc.PruneProgress;
-import io.varve.mvcc.gc.TableConversion;
 import io.varve.mvcc.index.ChangeIndex;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.CommitTimes;
@@ -132,7 +131,7 @@ final class StoreParts {
             clock,
             settings.isReplica() ? commitClock : clock,
             settings.idempotencyLimits());
-    mirroredRanges = new MirroredRangeTable(meta, idempotency);
+    mirroredRanges = new MirroredRangeTable(meta);
     expiries = new ExpiryTable(storage, clock);
     coordination = new CoordinationTable(storage);
     lost = new LostRevisionTable(storage, clock);
@@ -210,7 +209,6 @@ final class StoreParts {
             storage,
             () -> idempotency.expiredBytes() + expiries.removedBytes() + changes.deletedBytes());
 
-    var conversion = new TableConversion(tables, format, garbage);
     Flusher flusher =
         new Flusher(
             tables,
@@ -234,7 +232,6 @@ final class StoreParts {
             expiries,
             lost,
             garbage,
-            conversion,
             new LogTrimmer(
                 commitLog,
                 settings.log(),

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Passes each call to the storage of the store that is open now. Thread-safe. */
-public final class DelegatingStorageService implements StorageService {
+public class DelegatingStorageService implements StorageService {
   private final Supplier<StorageService> current;
 
   /** Delegates to the storage that {@code current} returns at each call. */

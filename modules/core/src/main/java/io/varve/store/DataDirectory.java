@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.varve.checkpoint.CheckpointSettings;
 import io.varve.checkpoint.DataDirectoryRestore;
+import io.varve.migration.Formats;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
@@ -125,7 +126,7 @@ public final class DataDirectory {
     Path database = DataDirectoryRestore.nextDatabase(directory);
     byte[] row = OfflineMetaReader.find(database, StoreFormat.key());
     if (row != null) {
-      StoreFormat.require(row);
+      Formats.requireRow(row);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.varve.store;
 
 import io.varve.checkpoint.CheckpointEngine;
+import io.varve.migration.Migrations;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.storage.rocksdb.RocksDbSettings;
@@ -19,12 +20,13 @@ public final class RocksDbCheckpointEngine implements CheckpointEngine {
 
   @Override
   public StorageService openReadOnly(Path database, Path infoLogDirectory) {
-    return RocksDbStorageService.openReadOnly(settings.withDirectory(database), infoLogDirectory);
+    return Migrations.view(
+        RocksDbStorageService.openReadOnly(settings.withDirectory(database), infoLogDirectory));
   }
 
   @Override
   public StorageService open(Path database) {
-    return RocksDbStorageService.open(settings.withDirectory(database));
+    return Migrations.openCopy(settings.withDirectory(database));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.varve.store;
 
 import io.varve.checkpoint.DataDirectoryRestore;
+import io.varve.migration.ServerOnlyFile;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.StoreException;
 import io.varve.model.status.StoreState;
@@ -8,8 +9,6 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.schema.ServerFeatures;
 import io.varve.storage.rocksdb.OfflineMetaReader;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.Logger;
@@ -18,9 +17,6 @@ import org.slf4j.LoggerFactory;
 /** Keeps the library from writing to a store that has {@link ServerFeatures}. */
 public final class ServerOnly {
   private static final Logger log = LoggerFactory.getLogger(ServerOnly.class);
-
-  /** The file in which version 0.5.0 has named the features. */
-  private static final String FILE = "SERVER_ONLY";
 
   private ServerOnly() {}
 
@@ -34,7 +30,7 @@ public final class ServerOnly {
     }
     try {
       store.metadata().recordServerFeatures(features);
-      Files.deleteIfExists(directory.resolve(FILE));
+      new ServerOnlyFile(directory).delete();
     } catch (IOException | StoreException e) {
       log.warn("Cannot record the server's features; do not open the store with the library.", e);
     }
@@ -42,14 +38,8 @@ public final class ServerOnly {
 
   /** Throws {@code STORE_UNAVAILABLE} if the closed store needs its server. Changes nothing. */
   public static void requireNoFeatures(Path directory) {
-    Path file = directory.resolve(FILE);
-    try {
-      requireNone("directory", "start the server once", List.of(Files.readString(file).strip()));
-    } catch (NoSuchFileException _) {
-      requireNone("directory", "start the server once", read(directory));
-    } catch (IOException e) {
-      throw StoreErrors.io("read " + file, e.toString(), e);
-    }
+    List<String> inFile = new ServerOnlyFile(directory).features();
+    requireNone("directory", "start the server once", inFile.isEmpty() ? read(directory) : inFile);
   }
 
   /** Throws {@code STORE_UNAVAILABLE} if a store restored from the checkpoint needs its server. */

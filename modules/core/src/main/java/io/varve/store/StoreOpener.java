@@ -27,13 +27,17 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens the store in a data directory. Because RocksDB deletes files when it is opened for writing,
  * the engine is first opened read-only and checked. The engine stays read-only if it has lost
- * writes, or if the disk has too little space for a start.
+ * writes, if the disk has too little space for a start, or if the store cannot be migrated.
  */
 public record StoreOpener(RocksDbSettings engine, MvccSettings settings, InstantSource clock) {
+  private static final Logger log = LoggerFactory.getLogger(StoreOpener.class);
+
   /**
    * Opens the store with its session, and keeps it open: the manager reopens the store after a
    * failure. This is how the server and the library open a store. Throws the same errors as {@link
@@ -102,18 +106,17 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
           listener, before, StoreErrors.corrupted("RocksDB has lost writes.", null));
     }
     try {
+      RocksDbStorageService storage =
+          settings.acceptDataLoss()
+              ? RocksDbStorageService.openAcceptingLoss(engine)
+              : RocksDbStorageService.open(engine);
+      try {
+        Migrations.run(storage, engine.directory(), settings, clock);
+      } catch (StoreException e) {
+        return openUnmigrated(listener, before, e);
+      }
       return MvccStoreFactory.open(
-          Migrations.run(
-              settings.acceptDataLoss()
-                  ? RocksDbStorageService.openAcceptingLoss(engine)
-                  : RocksDbStorageService.open(engine),
-              settings,
-              clock),
-          settings,
-          clock,
-          StoreId.of(new SecureRandom().nextLong()),
-          listener,
-          before);
+          storage, settings, clock, StoreId.of(new SecureRandom().nextLong()), listener, before);
     } catch (StoreException e) {
       // A node of a cluster cannot serve reads without writing its Raft log.
       if (!isDiskFull(e) || settings.logs().replication() != null) {
@@ -160,41 +163,73 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
     }
   }
 
+  /**
+   * Opens a standalone store read-only if it is too damaged to be migrated, or lacks the space.
+   * Otherwise throws {@code failure}.
+   */
+  private MvccStore openUnmigrated(
+      MvccListener listener, @Nullable ReopenState before, StoreException failure) {
+    if (settings.logs().replication() != null) {
+      throw failure;
+    } else if (failure.code() == ErrorCode.DISK_FULL) {
+      return openReadOnly(listener, before, failure);
+    } else if (failure.code() != ErrorCode.STORAGE_CORRUPTED) {
+      throw failure;
+    }
+    // Unlike a full disk, damage does not pass, so the store is not reopened.
+    Migrations.View view = viewUnchanged(failure);
+    log.error("The store is read-only until it is repaired. {}", failure.getMessage());
+    return MvccStoreFactory.openCopy(
+        view.storage(), view.settings(), clock, listener, true, failure);
+  }
+
   /** Takes no lock, so that any number of processes can read the copy. */
   private MvccStore openCopy(StoreCopy copy, MvccListener listener) {
-    var storage = RocksDbStorageService.openReadOnly(engine, engine.directory());
     boolean hasLog = copy == StoreCopy.REPLACED;
     Path directory = settings.directory();
     CommitLogOptions logs = settings.logs();
-    if (hasLog) {
-      Migrations.requireReadable(storage, copy.refusal());
-      if (logs.directory().equals(new DiskLogDirectory(directory.resolve("log")))) {
-        logs = CommitLogOptions.in(StoreCopy.logOfReplaced(directory));
-      }
+    if (hasLog && logs.directory().equals(new DiskLogDirectory(directory.resolve("log")))) {
+      logs = CommitLogOptions.in(StoreCopy.logOfReplaced(directory));
     }
+    var storage = RocksDbStorageService.openReadOnly(engine, engine.directory());
+    Migrations.View view =
+        hasLog
+            ? Migrations.view(storage, settings.with(logs), clock)
+            : new Migrations.View(Migrations.view(storage), settings);
     return MvccStoreFactory.openCopy(
-        storage, settings.with(logs), clock, listener, hasLog, copy.refusal());
+        view.storage(), view.settings(), clock, listener, hasLog, copy.refusal());
   }
 
   private boolean hasLostWrites() {
-    try (StorageService unchanged = RocksDbStorageService.openUnchanged(engine)) {
-      return unchanged != null && MvccStoreFactory.hasLostWrites(unchanged, settings);
+    RocksDbStorageService unchanged = RocksDbStorageService.openUnchanged(engine);
+    if (unchanged == null) {
+      return false;
+    }
+    try (StorageService view = Migrations.view(unchanged)) {
+      return MvccStoreFactory.hasLostWrites(view, settings);
     }
   }
 
   /**
-   * Opens the store read-only. Throws {@code reason} if there is no store yet, if commits in the
-   * heap would be lost, or if commits can be read only after a migration.
+   * Opens the store read-only. Throws {@code reason} if there is no store yet, or if commits in the
+   * heap would be lost.
    */
   private MvccStore openReadOnly(
       MvccListener listener, @Nullable ReopenState before, StoreException reason) {
-    boolean mustWrite = before != null && before.hasCommits();
-    var unchanged = mustWrite ? null : RocksDbStorageService.openUnchanged(engine);
-    if (unchanged == null) {
+    if (before != null && before.hasCommits()) {
       throw reason;
     }
-    Migrations.requireReadable(unchanged, reason);
-    return MvccStoreFactory.openReadOnly(unchanged, settings, clock, listener, before, reason);
+    Migrations.View view = viewUnchanged(reason);
+    return MvccStoreFactory.openReadOnly(
+        view.storage(), view.settings(), clock, listener, before, reason);
+  }
+
+  private Migrations.View viewUnchanged(StoreException ifNoStore) {
+    RocksDbStorageService unchanged = RocksDbStorageService.openUnchanged(engine);
+    if (unchanged == null) {
+      throw ifNoStore;
+    }
+    return Migrations.view(unchanged, settings, clock);
   }
 
   /**

@@ -25,9 +25,9 @@ import io.varve.mvcc.read.StateDigest;
 import io.varve.mvcc.recovery.CheckpointDescriptor;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.RestorePreparer;
+import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
-import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.SstIngestion;
@@ -300,9 +300,8 @@ final class CheckpointedStoreTest {
   @Test
   void digest_undecodableRow_reportsCorruption() {
     try (StorageService damaged = engine("damaged")) {
-      try (SstIngestion rows = damaged.ingest(ColumnFamily.VERSIONS)) {
-        rows.put(VersionedKeyCodec.FLUSHED, VersionedKeyCodec.revisionBytes(1));
-        rows.put(VersionedKeyCodec.encode(Key.of("a"), 1), new byte[] {(byte) 0x80});
+      try (SstIngestion rows = damaged.ingest(ColumnFamily.CURRENT)) {
+        rows.put(CurrentRow.key(Key.of("a")), CurrentRow.of(1, new byte[] {(byte) 0x80}).encode());
         rows.commit();
       }
       StoreFailure.expect(

@@ -631,14 +631,15 @@ abstract class IdempotencyTableContract extends CrashFixture {
         .containsExactly(0L, 0L, 1L, ROW_HEAD + Long.BYTES + 1L);
   }
 
-  /** Version 0.3.0 changes the total, and leaves the accounts as they were. */
+  /** A migration deletes the accounts if they do not match the total. */
   @Test
-  void staleAccountsOfAnEarlierVersion_areReset() {
+  void recordsBeforeTheAccounts_belongToTheDefaultAccount() {
     IdempotencyAccount slots = new IdempotencyAccount(507);
     open(settings(Durability.SYNC_ON_COMMIT));
     commit(List.of(slots.charge(outcome("old", SECOND, "x"))));
     store().flush();
     writeMeta("outcome-total", ByteBuffer.allocate(16).putLong(2).putLong(100).array());
+    storage().write(new StorageBatch().delete(ColumnFamily.META, ascii("outcome-accounts")));
     reopenAfterCrash(settings(Durability.SYNC_ON_COMMIT));
     assertThat(outcomes().usage()).map(TableUsage::used).containsExactly(2L, 100L, 0L, 0L);
 

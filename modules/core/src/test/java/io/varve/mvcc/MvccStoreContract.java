@@ -374,7 +374,7 @@ abstract class MvccStoreContract extends CrashFixture {
   }
 
   @Test
-  void open_unknownFormat() {
+  void open_unreadableFormat_isRefused_andClosesTheStorage() {
     open(settings(Durability.SYNC_ON_COMMIT));
     storage()
         .write(
@@ -382,13 +382,11 @@ abstract class MvccStoreContract extends CrashFixture {
                 .put(
                     ColumnFamily.META,
                     "format".getBytes(StandardCharsets.US_ASCII),
-                    new byte[] {0, 0, 0, 12}));
+                    new byte[] {0, 0, 12}));
     crash();
 
-    StoreException failure =
-        StoreFailure.expect(
-            ErrorCode.UNKNOWN_FORMAT, () -> open(settings(Durability.SYNC_ON_COMMIT)));
-    assertThat(failure.context()).containsEntry("found", 12).containsEntry("known", 11);
+    StoreFailure.expect(
+        ErrorCode.STORAGE_CORRUPTED, () -> open(settings(Durability.SYNC_ON_COMMIT)));
     StoreFailure.expect(ErrorCode.STORE_UNAVAILABLE, storage()::stats);
   }
 

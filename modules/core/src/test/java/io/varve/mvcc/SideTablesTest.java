@@ -23,9 +23,7 @@ import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.schema.Expiry;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.ColumnFamily;
-import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -115,27 +113,6 @@ final class SideTablesTest extends CrashFixture {
     flushAndPrune();
 
     assertThat(dueInAMonth()).extracting(due -> due.revision().value()).containsExactly(renewed);
-  }
-
-  @Test
-  void prune_sweepsExpiriesOfAnOlderProgram_acrossARestart() {
-    long revision = StoreCommits.commit(store(), expiring("live"));
-    store().flush();
-    StorageBatch left = new StorageBatch();
-    for (int i = 0; i < 5_000; i++) {
-      ByteBuffer row = ByteBuffer.allocate(27).put(StoreMeta.ascii("expiry/"));
-      row.putLong(START_MS + MONTH.toMillis()).putLong(revision).putInt(i);
-      left.put(ColumnFamily.META, row.array(), new byte[0]);
-    }
-    storage().write(left);
-
-    assertThat(store().prune(PruneRequest.scheduled(Duration.ZERO)).complete()).isFalse();
-    assertThat(rows("expiry/")).isBetween(2, 5_000);
-    store().close();
-    open();
-    assertThat(store().prune(PruneRequest.scheduled(BUDGET)).complete()).isTrue();
-
-    assertThat(dueInAMonth()).extracting(Expiry::key).containsExactly(Key.of("live"));
   }
 
   @Test

@@ -24,8 +24,6 @@ import io.varve.mvcc.read.KeyCounter;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.TableComparison;
 import io.varve.mvcc.schema.CurrentRow;
-import io.varve.mvcc.schema.OlderStores;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
@@ -81,21 +79,17 @@ final class TwoTablesTest extends CrashFixture {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-  void everyRevision_readsCorrectly_throughFailuresAndTheConversion(int seed) {
+  void everyRevision_readsCorrectly_throughFailures(int seed) {
     var random = new Random(seed);
-    if (seed % 3 != 0) {
-      createOlderStore();
-    }
     open();
     for (int round = 0; round < 60; round++) {
       IntStream.range(0, 4).forEach(_ -> change(random));
-      boolean converts = round > 10;
-      failIn(() -> maintain(random, converts), random);
+      failIn(() -> maintain(random), random);
       interruptARead(
           random.nextInt(6),
           () -> {
             change(random);
-            maintain(random, converts);
+            maintain(random);
           });
       assertState(past.lastKey(), random);
       assertState(past.floorKey(random.nextLong(past.lastKey())), random);
@@ -133,9 +127,8 @@ final class TwoTablesTest extends CrashFixture {
     past.put(put(key, written), state);
   }
 
-  private void maintain(Random random, boolean converts) {
-    if (converts && random.nextBoolean()) {
-      store().compaction().setHeadroomBytes(2); // one key
+  private void maintain(Random random) {
+    if (random.nextBoolean()) {
       var _ = store().prune(PruneRequest.scheduled(Duration.ofHours(1)));
     } else {
       store().flush();
@@ -221,28 +214,6 @@ final class TwoTablesTest extends CrashFixture {
     store().flush();
 
     assertThat(read).containsOnly(ColumnFamily.CURRENT);
-  }
-
-  @Test
-  void conversion_waitsForSpace_andMovesCurrentVersionsOutOfTheHistory() {
-    lives = new RestartableRocksDb(directory.resolve("db"));
-    createOlderStore();
-    open();
-    long old = put(KEY, SMALL);
-    put(KEY, SMALL);
-    store().flush();
-
-    store().compaction().setHeadroomBytes(0);
-    var _ = store().prune(PruneRequest.scheduled(Duration.ofHours(1)));
-    assertThat(store().formatVersion()).isEqualTo(StoreFormat.ERASURES);
-    assertThat(store().keyCounter().newest(0).revision()).isNull();
-    assertThat(storage().first(ColumnFamily.CURRENT, new byte[1], new byte[] {-1})).isNull();
-
-    store().compaction().setHeadroomBytes(1 << 30);
-    var _ = store().prune(PruneRequest.scheduled(Duration.ofHours(1)));
-    assertThat(store().formatVersion()).isEqualTo(StoreFormat.CURRENT_TABLE);
-    assertThat(store().keyCounter().flushed().keys()).isOne();
-    assertThat(history()).containsExactly("k@" + old);
   }
 
   @Test
@@ -398,12 +369,6 @@ final class TwoTablesTest extends CrashFixture {
 
   private List<String> history() {
     return versions(VersionTables.iterateHistory(storage(), KeyRange.ALL));
-  }
-
-  private void createOlderStore() {
-    try (StorageService storage = lives.open()) {
-      OlderStores.setFormat(storage, StoreFormat.ERASURES);
-    }
   }
 
   private void open() {

@@ -17,10 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param flushedRevision the newest revision that has been written to SST files
  * @param prunedToRevision the oldest revision at which every key can still be read
  * @param retention the retention settings in effect; null if the server does not report them
- * @param keys the number of keys at {@code keysRevision}. While an older store is converted, this
- *     is the number of keys converted so far
- * @param keysRevision the revision at which the keys were counted; null while an older store is
- *     converted, or if the server does not report this revision
+ * @param keys the number of keys at {@code keysRevision}, or 0 if they are not counted
+ * @param keysRevision the revision at which the keys were counted; null if an older store is only
+ *     being read, or if the server does not report this revision
  * @param diskFreeBytes the free space on the file system of the store, in bytes
  * @param json the complete JSON response of the server, including the fields that this record does
  *     not expose

@@ -1,7 +1,6 @@
 package io.varve.model.history;
 
 import io.varve.model.KeyRange;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,9 +20,6 @@ public record RetentionState(
    */
   private static final int MAX_ORDERS = 100;
 
-  /** The default keep-age of release 0.2.0, which logged it as if it were set. */
-  private static final Duration FORMER_DEFAULT_AGE = Duration.ofMinutes(5);
-
   /**
    * Throws {@link IllegalArgumentException} if the cutoffs do not match the ranges of the policy.
    */
@@ -33,13 +29,6 @@ public record RetentionState(
     if (!cutoffs.isEmpty() && cutoffs.size() != policy.byKey().parts().size()) {
       throw new IllegalArgumentException("There must be one cutoff for each range of the policy.");
     }
-  }
-
-  /** Returns the policy that a retention in the format of release 0.2.0 stands for. */
-  public static RetentionPolicy policyOf(Retention logged) {
-    return logged.keepAge().equals(FORMER_DEFAULT_AGE)
-        ? new RetentionPolicy(logged.keepVersions(), null, null, null)
-        : RetentionPolicy.of(logged);
   }
 
   /** Returns this state under another policy, without cutoffs. */

@@ -8,8 +8,6 @@ import io.varve.mvcc.gc.GcSafePoint;
 import io.varve.mvcc.read.ReadCache;
 import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.CurrentRow;
-import io.varve.mvcc.schema.StoreFormat;
-import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TableState;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
@@ -37,11 +35,6 @@ final class FlushIngestion {
   private final GarbageCompactor garbage;
   private final ImmutableMemTables immutable;
 
-  /**
-   * Whether the flush keeps the layout of version 0.4.0, which has no place for locks and queues.
-   */
-  private final boolean hasOneTable;
-
   private final List<Writer> writers = new ArrayList<>();
   private final long markerBytes;
 
@@ -68,19 +61,11 @@ final class FlushIngestion {
     this.garbage = garbage;
     this.cache = cache;
     this.before = tables.reload();
-    this.hasOneTable =
-        before.hasOneTable()
-            && new StoreFormat(new StoreMeta(storage)).version() < StoreFormat.COORDINATION;
-    long revision = immutable.lastRevision();
     if (safePoint != null) {
       safePoint.addTo(history);
     }
     long start = history.bytes();
-    if (hasOneTable) {
-      history.put(VersionedKeyCodec.FLUSHED, VersionedKeyCodec.revisionBytes(revision));
-    } else {
-      PreparedVersions.announce(storage, history, revision);
-    }
+    PreparedVersions.announce(storage, history, immutable.lastRevision());
     markerBytes = history.bytes() - start;
   }
 
@@ -100,19 +85,17 @@ final class FlushIngestion {
   }
 
   void commit() {
-    if (hasOneTable || history.bytes() > markerBytes) {
+    if (history.bytes() > markerBytes) {
       history.commit();
     }
-    if (!hasOneTable) {
-      long keys = before.keys() + writers.stream().mapToLong(writer -> writer.addedKeys).sum();
-      long freedBytes =
-          CoordinationTable.addFlushed(storage, immutable, writers.getLast().currentRows);
-      var after = new TableState(immutable.lastRevision(), keys, before.boundary());
-      after.addTo(writers.getLast().currentRows);
-      tables.commit(current, after);
-      writers.forEach(Writer::reportGarbage);
-      garbage.addFinishedJobs(freedBytes);
-    }
+    long keys = before.keys() + writers.stream().mapToLong(writer -> writer.addedKeys).sum();
+    long freedBytes =
+        CoordinationTable.addFlushed(storage, immutable, writers.getLast().currentRows);
+    var after = new TableState(immutable.lastRevision(), keys);
+    after.addTo(writers.getLast().currentRows);
+    tables.commit(current, after);
+    writers.forEach(Writer::reportGarbage);
+    garbage.addFinishedJobs(freedBytes);
   }
 
   private final class Writer implements SortedRowWriter {
@@ -156,9 +139,6 @@ final class FlushIngestion {
     /** Updates the current table. Returns whether that table now has the whole version. */
     private boolean makeCurrent(byte[] row, byte[] version) {
       Key key = VersionedKeyCodec.key(row);
-      if (!before.isConverted(key)) {
-        return false;
-      }
       replaced = lookup.find(key);
       int shrinkage =
           replaced == null ? 0 : ValueRelocation.freedBytes(replaced.version()) - version.length;

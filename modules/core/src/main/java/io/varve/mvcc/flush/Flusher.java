@@ -26,6 +26,7 @@ import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.Expiry;
 import io.varve.mvcc.schema.ExpiryTable;
 import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.mvcc.schema.MirroredRangeTable;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
 import io.varve.mvcc.schema.VersionTables;
@@ -148,7 +149,7 @@ public final class Flusher {
     var _ = new AuthorTable(storage).addFlushed(rows, immutable.oldestFirst());
     FlushIndexer.Flush records = describe(immutable, rows);
     List<LogRecord> changes = stateChanges(immutable);
-    changes.forEach(change -> StoreMeta.putState(rows, change));
+    new StoreMeta(storage).putStates(rows, changes);
     List<Expiry> expiring = expiries.addFlushed(rows, immutable);
     idempotency.flush(rows, immutable);
     expiries.noteFlushed(expiring);
@@ -207,7 +208,7 @@ public final class Flusher {
     List<LogRecord> changes = new ArrayList<>();
     immutable.forEachRecord(
         logged -> {
-          if (!(logged instanceof Commit)) {
+          if (!(logged instanceof Commit) || MirroredRangeTable.rangesSetBy(logged) != null) {
             changes.add(logged);
           }
         });

@@ -9,12 +9,10 @@ import io.varve.model.history.RangeMap;
 import io.varve.mvcc.index.ChangeIndex;
 import io.varve.mvcc.index.RunWriter;
 import io.varve.mvcc.schema.CurrentRow;
-import io.varve.mvcc.schema.TableState;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedRowWriter;
 import io.varve.storage.StorageBatch;
-import io.varve.storage.StorageRow;
 import io.varve.storage.StorageService;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -54,7 +52,6 @@ public final class FlushIndexer {
   private final PruneProgress pruneProgress;
   private final ChangeIndex changes;
   private final Flush flush;
-  private final TableState state;
   private final List<RangeProgress> ranges;
   private final List<Writer> writers = new ArrayList<>();
 
@@ -72,7 +69,6 @@ public final class FlushIndexer {
     this.pruneProgress = pruneProgress;
     this.changes = changes;
     this.flush = flush;
-    this.state = TableState.read(storage);
     this.ranges = pruneProgress.align(ranges, flushed);
     changes.align(flushed);
   }
@@ -137,18 +133,8 @@ public final class FlushIndexer {
   }
 
   private double newestBytes(Key key) {
-    int versionBytes;
-    if (state.isConverted(key)) {
-      CurrentRow row = CurrentRow.find(storage, key);
-      versionBytes = row == null ? 0 : Math.max(row.historyBytes(), row.version().length);
-    } else {
-      StorageRow row =
-          storage.first(
-              ColumnFamily.VERSIONS,
-              VersionedKeyCodec.lowerBound(key),
-              VersionedKeyCodec.upperBound(key));
-      versionBytes = row == null ? 0 : row.value().length;
-    }
+    CurrentRow row = CurrentRow.find(storage, key);
+    int versionBytes = row == null ? 0 : Math.max(row.historyBytes(), row.version().length);
     return versionBytes == 0
         ? 0
         : VersionedKeyCodec.encode(key, 0).length + versionBytes + flush.bytesPerVersion;

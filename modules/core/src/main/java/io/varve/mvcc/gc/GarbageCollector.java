@@ -21,8 +21,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Runs a prune: trims the commit log, removes obsolete versions, sweeps the tables of {@code meta},
- * continues the conversion of an older store, and rebuilds the change index, in this order. Used by
- * one thread at a time.
+ * and rebuilds the change index, in this order. Used by one thread at a time.
  */
 public final class GarbageCollector {
   private final MemTables memTables;
@@ -35,7 +34,6 @@ public final class GarbageCollector {
   private final OneTimePrune oneTime;
   private final CommitSweep commitSweep;
   private final HeavyRanges heavy;
-  private final TableConversion conversion;
 
   /**
    * The rules and orders that a prune applies.
@@ -69,7 +67,6 @@ public final class GarbageCollector {
       ExpiryTable expiries,
       LostRevisionTable lost,
       GarbageCompactor garbage,
-      TableConversion conversion,
       LogTrimmer logTrimmer,
       LongSupplier flushed,
       long maxHeapBytes,
@@ -77,7 +74,6 @@ public final class GarbageCollector {
     this.pruneProgress = pruneProgress;
     this.changes = changes;
     this.rebuild = new IndexRebuild(storage, changes, garbage::headroomBytes);
-    this.conversion = conversion;
     this.memTables = memTables;
     this.logTrimmer = logTrimmer;
     this.step =
@@ -170,8 +166,6 @@ public final class GarbageCollector {
     changes.countRemoved(run.versions());
     complete &= request.retention() == null || !oneTime.hasUnfinished(request.keys());
     complete &= !request.clearsLog() || logTrimmer.isTrimmedUpTo(work.orders().getFirst().cutoff());
-    complete &=
-        step.expiries().sweep(step.flushed(), run.restart(request.budget())::yieldAndCheckTime);
     long cutoff =
         work.rules()
             .valuesIn(KeyRange.ALL)
@@ -179,7 +173,6 @@ public final class GarbageCollector {
             .max()
             .orElse(0);
     complete &= commitSweep.resume(step.flushed().getAsLong(), cutoff, run);
-    conversion.resume(run.restart(request.budget()));
     step.garbage().store();
     rebuild.resume(step.flushed(), run.restart(request.budget())::yieldAndCheckTime);
     return complete;

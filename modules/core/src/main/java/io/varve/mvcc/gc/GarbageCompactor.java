@@ -51,9 +51,6 @@ public final class GarbageCompactor {
   @GuardedBy("this")
   private boolean hasChanged;
 
-  /** Whether {@link #pruned} is compacted even if that frees little. */
-  private volatile boolean isUrgent;
-
   private volatile long headroomBytes = Long.MAX_VALUE;
 
   /** The rows of the current table that deletes and smaller values have replaced. */
@@ -136,15 +133,6 @@ public final class GarbageCompactor {
     hasChanged = true;
   }
 
-  /**
-   * Counts converted versions. Their tombstones form long runs, which would slow every scan down.
-   */
-  synchronized void addConverted(Range more) {
-    pruned = pruned.plus(more);
-    hasChanged = true;
-    isUrgent = true;
-  }
-
   /** Counts the bytes by which a flush has shrunk the current table between two keys. */
   public void addShrunk(long bytes, Key first, Key last) {
     shrunk.add(new Range(bytes, CurrentRow.key(first), CurrentRow.key(last)));
@@ -191,9 +179,6 @@ public final class GarbageCompactor {
 
   private boolean areVersionsDue(long freeBytes) {
     Range range = pruned();
-    if (isUrgent && range.bytes > 0) {
-      return sstBytes(ColumnFamily.VERSIONS, range) < freeBytes;
-    }
     return range.bytes >= MIN_BYTES
         && isWorthwhile(range.bytes, sstBytes(ColumnFamily.VERSIONS, range), freeBytes);
   }
@@ -267,7 +252,6 @@ public final class GarbageCompactor {
   }
 
   private synchronized Range begin() {
-    isUrgent = false;
     compacting = pruned;
     pruned = Range.NONE;
     return compacting;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param first the first revision of the flush
  * @param last its last commit
- * @param sequence 0, but version 0.4.0 wrote several rows for one flush
+ * @param sequence tells the rows of one flush apart; a new row has 0
  * @param bytes estimated bytes of the history that these writes have caused
  */
 record PendingFlush(long rangeId, long first, long last, long sequence, long bytes) {

@@ -40,8 +40,7 @@ public final class PruneProgress {
    * of the flushed revision, and are cut back. If they are behind, another program has flushed or
    * rows were lost. Then every range begins anew, as does a range whose bounds have changed.
    *
-   * Version 0.4.0 has the last revision in place of the 0, and looks for keys in the rows of the
-   * flushes. The 0 makes that version begin anew, instead of leaving these keys unpruned.
+   * A stored row may have the last revision in place of the 0, and no last field.
    */
 
   private static final byte[] KEY = StoreMeta.ascii("prune-index");

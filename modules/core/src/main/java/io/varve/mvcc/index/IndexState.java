@@ -71,7 +71,7 @@ record IndexState(
 
   /**
    * Returns the state that ends at the flushed revision. A flush that failed is taken back. After
-   * any other difference, such as a flush by version 0.4.0, the index begins anew.
+   * any other difference, such as flushes without an index, the index begins anew.
    */
   IndexState endingAt(long flushed) {
     if (flushed == upTo) {

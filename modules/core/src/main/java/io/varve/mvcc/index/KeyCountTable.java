@@ -107,8 +107,8 @@ public record KeyCountTable(StorageService storage) {
   }
 
   /**
-   * Returns the number for a flushed commit that has a stored version, or null if a version of
-   * Varve before 0.5.0 flushed the commit.
+   * Returns the number for a flushed commit that has a stored version, or null if its flush stored
+   * no number.
    */
   public @Nullable Long find(long revision) {
     Count count = countOf(revision);

@@ -16,8 +16,8 @@ public final class KeyCounter {
   /**
    * A number of keys.
    *
-   * @param revision the revision that has these keys; null while an older store is converted, when
-   *     {@code keys} is the number of converted keys
+   * @param revision the revision that has these keys; null if the number is unknown, because an
+   *     older store is only being read
    */
   public record Result(long keys, @Nullable Revision revision) {}
 
@@ -28,8 +28,9 @@ public final class KeyCounter {
   /** Returns the number that the last flush has stored. Never waits for a disk. */
   public Result flushed() {
     TableState state = snapshots.scan().tables().state();
-    return new Result(
-        state.keys(), state.boundary() == null ? new Revision(state.flushed()) : null);
+    return state.keys() == TableState.UNCOUNTED
+        ? new Result(0, null)
+        : new Result(state.keys(), new Revision(state.flushed()));
   }
 
   /** Counts a small store that has unflushed versions. Otherwise returns {@link #flushed}. */

@@ -35,16 +35,12 @@ public final class TableComparison {
     var tables = new VersionTables(storage);
     TableState state = tables.state();
     compareIndex(tables);
-    if (state.hasOneTable()) {
-      return;
-    }
-    var converted = new KeyRange(null, state.boundary());
     long keys = 0;
     try (StorageIterator currentRows = tables.iterateCurrent(KeyRange.ALL);
-        StorageIterator allRows = tables.iterateAll(converted)) {
+        StorageIterator allRows = tables.iterateAll(KeyRange.ALL)) {
       var current =
           new FlushedCursor(currentRows, KeyRange.ALL, Revision.MAX_VALUE, ScanOptions.first(1));
-      var all = new FlushedCursor(allRows, converted, state.flushed(), KEYS);
+      var all = new FlushedCursor(allRows, KeyRange.ALL, state.flushed(), KEYS);
       for (Key key = all.key(); key != null; all.next(), key = all.key()) {
         if (all.value() != null) {
           Value value = current.value();
@@ -61,7 +57,7 @@ public final class TableComparison {
         throw differsAt(surplus);
       }
     }
-    if (keys != state.keys()) {
+    if (keys != state.keys() && state.keys() != TableState.UNCOUNTED) {
       throw StoreErrors.corrupted(
           "the current table has %s keys, but should have %s.".formatted(keys, state.keys()), null);
     }

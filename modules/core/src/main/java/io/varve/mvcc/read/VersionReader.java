@@ -79,8 +79,7 @@ record VersionReader(
 
   /** Reads the newest flushed version, and caches it if all of it was read. */
   private Version newest(Key key, long snapshot, int maxBytes, int stamp) {
-    boolean isConverted = tables.state().isConverted(key);
-    Version newest = tables.newest(key, maxBytes);
+    Version newest = tables.newest(key);
     Value value = newest.value();
     // Prune may remove the target of a pointer that the snapshot does not see.
     if (value != null
@@ -89,7 +88,7 @@ record VersionReader(
         && newest.revision() <= snapshot) {
       newest = new Version(newest.revision(), renewals().resolve(key, value));
     }
-    if (!newest.isPointer() && (isConverted || VersionValueCodec.size(value) < maxBytes)) {
+    if (!newest.isPointer()) {
       cache.fill(key, stamp, newest);
     }
     return newest;

@@ -7,11 +7,9 @@ import io.varve.log.LogReplication;
 import io.varve.log.segment.SegmentedCommitLog;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
 import io.varve.mvcc.schema.VersionedKeyCodec;
-import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageService;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +26,6 @@ public record LostWriteDetector(StorageService storage, CommitLogOptions logs, P
     if (new StoreMeta(storage).storeId() == null) {
       return false;
     }
-    StoreFormat.require(storage.get(ColumnFamily.META, StoreFormat.key()));
     return ofMetadata() != null || ofVersions() != null;
   }
 

@@ -6,10 +6,8 @@ import io.varve.model.StoreId;
 import io.varve.model.history.Hold;
 import io.varve.model.status.LostRevisions;
 import io.varve.mvcc.schema.ServerFeatures;
-import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.VersionedKeyCodec;
-import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +40,7 @@ public final class RestorePreparer {
 
   /**
    * Prepares {@code copy}; durable when it returns. Throws {@code STORAGE_CORRUPTED} if the
-   * database is not a copy of a checkpoint of {@code revision}, and {@code UNKNOWN_FORMAT}.
+   * database is not a copy of a checkpoint of {@code revision}.
    *
    * @param createdAt when the creation of the checkpoint started; the checkpoint has every commit
    *     up to that time
@@ -61,7 +59,6 @@ public final class RestorePreparer {
       StoreId newId,
       long lastAssigned,
       @Nullable String replacedLog) {
-    StoreFormat.require(copy.get(ColumnFamily.META, StoreFormat.key()));
     StoreMeta meta = new StoreMeta(copy);
     long flushed = VersionedKeyCodec.flushed(copy);
     if (flushed != revision.value()) {

@@ -24,9 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class AccountTotals {
   /*
-   * Version 0.3.0 adds and removes records without updating this row. So the row repeats the total
-   * that it was written with, and is ignored if the total has changed since. Counting then starts
-   * again with the next flush, and the earlier records belong to the default account.
+   * The copy of the total lets a migration recognize a row that is out of date. Records below the
+   * first counted revision belong to the default account.
    */
   private static final int HEAD_BYTES = 3 * Long.BYTES;
   private static final int ACCOUNT_BYTES = Short.BYTES + 2 * Long.BYTES;
@@ -117,23 +116,21 @@ final class AccountTotals {
     return row.position() == HEAD_BYTES ? null : Arrays.copyOf(row.array(), row.position());
   }
 
-  /** Decodes a row. The totals are empty if the row is null, or does not match {@code total}. */
-  static AccountTotals decode(byte @Nullable [] row, byte[] total) {
+  /** Decodes a row. The totals are empty if the row is null. */
+  static AccountTotals decode(byte @Nullable [] row) {
     var totals = new AccountTotals();
     if (row == null) {
       return totals;
     }
     requireReadable(row.length >= HEAD_BYTES);
-    if (Arrays.equals(row, 0, total.length, total, 0, total.length)) {
-      ByteBuffer fields = ByteBuffer.wrap(row).position(total.length);
-      totals.firstRevision.set(fields.getLong());
-      while (fields.hasRemaining()) {
-        requireReadable(fields.remaining() >= ACCOUNT_BYTES);
-        short first = fields.getShort();
-        long number = first == LONG_NUMBER ? fields.getLong() : first;
-        requireReadable(number >= 0 && fields.remaining() >= 2 * Long.BYTES);
-        totals.change(new IdempotencyAccount(number), fields.getLong(), fields.getLong());
-      }
+    ByteBuffer fields = ByteBuffer.wrap(row).position(2 * Long.BYTES);
+    totals.firstRevision.set(fields.getLong());
+    while (fields.hasRemaining()) {
+      requireReadable(fields.remaining() >= ACCOUNT_BYTES);
+      short first = fields.getShort();
+      long number = first == LONG_NUMBER ? fields.getLong() : first;
+      requireReadable(number >= 0 && fields.remaining() >= 2 * Long.BYTES);
+      totals.change(new IdempotencyAccount(number), fields.getLong(), fields.getLong());
     }
     return totals;
   }

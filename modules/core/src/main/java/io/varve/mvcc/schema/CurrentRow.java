@@ -31,7 +31,8 @@ public record CurrentRow(long revision, int historyBytes, byte[] version) {
 
   static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
 
-  private static final byte PREFIX = 'k';
+  /** The first byte of the key of every row. */
+  public static final byte PREFIX = 'k';
 
   /** Returns the row of an encoded put. If the row is a pointer, the history must get the put. */
   public static CurrentRow of(long revision, byte[] version) {
@@ -49,7 +50,7 @@ public record CurrentRow(long revision, int historyBytes, byte[] version) {
     return historyBytes > 0;
   }
 
-  /** Reads the row of a key; null if the key is not live, or not converted yet. */
+  /** Reads the row of a key; null if the key is not live. */
   public static @Nullable CurrentRow find(StorageService storage, Key key) {
     byte[] value = storage.get(ColumnFamily.CURRENT, key(key));
     return value == null ? null : decode(value);

@@ -27,8 +27,6 @@ import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -38,8 +36,6 @@ import java.util.function.Predicate;
  *
  * <pre>
  * expiry/ ms since 1970, 8 | revision, 8 | key    | nothing |
- * expiry-swept                                    | the row at which {@link #sweep} continues;
- *                                                   nothing once it has ended |
  * </pre>
  */
 public final class ExpiryTable {
@@ -53,9 +49,8 @@ public final class ExpiryTable {
    */
   private static final byte[] PREFIX = StoreMeta.ascii("expiry/");
   private static final byte[] END = StoreMeta.ascii("expiry0");
-  private static final byte[] SWEPT_KEY = StoreMeta.ascii("expiry-swept");
 
-  /** Rows that one batch removes, and that one step of the sweep checks. */
+  /** Rows that one batch removes. */
   private static final int STEP_ROWS = 2_000;
 
   private static final Comparator<Expiry> FIRST =
@@ -236,48 +231,6 @@ public final class ExpiryTable {
       }
     }
     write(rows);
-  }
-
-  /**
-   * Removes the rows whose versions Varve 0.2.0 has pruned, once in the life of a store. Returns
-   * false if the time ran out; the next call continues, also after a restart.
-   */
-  public boolean sweep(LongSupplier flushed, BooleanSupplier mayContinue) {
-    byte[] stored = storage.get(ColumnFamily.META, SWEPT_KEY);
-    byte[] next = stored == null ? PREFIX : stored;
-    while (next.length > 0) {
-      StorageBatch rows = new StorageBatch();
-      next = sweepStep(next, flushed.getAsLong(), rows);
-      write(rows.put(ColumnFamily.META, SWEPT_KEY, next));
-      if (next.length > 0 && !mayContinue.getAsBoolean()) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /** Returns the first row that is left to be checked, or no bytes if there is none. */
-  private byte[] sweepStep(byte[] from, long flushed, StorageBatch removals) {
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META, PREFIX);
-        var versions = new MeteredIterator(VersionTables.union(storage, KeyRange.ALL))) {
-      rows.seek(from);
-      for (int i = 0;
-          i < STEP_ROWS
-              && !isFull(removals)
-              && !versions.isStepFull()
-              && StoreMeta.hasPrefix(rows, PREFIX);
-          i++) {
-        Expiry expiry = expiry(rows.key());
-        byte[] version = VersionedKeyCodec.encode(expiry.key(), expiry.revision().value());
-        versions.seek(version);
-        boolean exists = versions.valid() && Arrays.equals(versions.key(), version);
-        if (!exists && expiry.revision().value() <= flushed) {
-          delete(removals, rows.key());
-        }
-        rows.next();
-      }
-      return StoreMeta.hasPrefix(rows, PREFIX) ? rows.key() : new byte[0];
-    }
   }
 
   /** Bytes of the rows that were removed since the store was opened. */

@@ -59,8 +59,8 @@ public final class IdempotencyTable {
    *
    * An id may be used again, and the slot of a client is used for each of its calls. Of several
    * idempotency records of one id that are flushed together the newest gets a row, which replaces the
-   * earlier row and its end row. Version 0.3.0 left that end row behind, so the expiry checks whether
-   * the row still ends at that time.
+   * earlier row and its end row. A stored end row may also belong to an earlier use of its id, so the
+   * expiry checks whether the row still ends at that time.
    */
   private static final byte[] ROW_PREFIX = StoreMeta.ascii("outcome/");
   private static final byte[] END_PREFIX = StoreMeta.ascii("outcome-end/");
@@ -166,7 +166,7 @@ public final class IdempotencyTable {
     this.expiryClock = expiryClock;
     this.limits = limits;
     this.total = readTotal();
-    this.accounts = readAccounts(total);
+    this.accounts = readAccounts();
     byte[] expired = storage.get(ColumnFamily.META, EXPIRED_KEY);
     this.expiredUpToMs = expired == null ? 0 : longOf(expired);
   }
@@ -189,8 +189,8 @@ public final class IdempotencyTable {
     return new Total(fields.getLong(), fields.getLong());
   }
 
-  private AccountTotals readAccounts(Total stored) {
-    return AccountTotals.decode(storage.get(ColumnFamily.META, ACCOUNTS_KEY), stored.encode());
+  private AccountTotals readAccounts() {
+    return AccountTotals.decode(storage.get(ColumnFamily.META, ACCOUNTS_KEY));
   }
 
   public void noteLost(List<LostRevisions> ranges) {
@@ -388,7 +388,7 @@ public final class IdempotencyTable {
       // Not the total in the heap: a write that reported a failure may have succeeded.
       Total before = readTotal();
       Total next = before;
-      AccountTotals charged = readAccounts(before);
+      AccountTotals charged = readAccounts();
       for (CommittedIdempotencyRecord entry : flushed) {
         next = next.plus(put(rows, entry, charged));
       }
@@ -544,7 +544,7 @@ public final class IdempotencyTable {
       StorageBatch deletes = new StorageBatch();
       Total before = readTotal();
       Total next = before;
-      AccountTotals charged = readAccounts(before);
+      AccountTotals charged = readAccounts();
       rows.seek(from);
       for (int read = 0; isInStep(rows, read); read++, rows.next()) {
         CommittedIdempotencyRecord stored = decode(rows);
@@ -603,7 +603,7 @@ public final class IdempotencyTable {
       StorageBatch rows = new StorageBatch();
       Total before = readTotal();
       Total next = before;
-      AccountTotals charged = readAccounts(before);
+      AccountTotals charged = readAccounts();
       Step step = new Step(0, 0);
       for (ends.seek(END_PREFIX);
           !step.isFull() && StoreMeta.hasPrefix(ends, END_PREFIX);

@@ -1,6 +1,5 @@
 package io.varve.mvcc.schema;
 
-import io.varve.model.StoreErrors;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -9,21 +8,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class StoreFormat {
-  /** The oldest version that this program reads. */
-  public static final int OLDEST = 2;
-
-  /** The version that keeps the commit log in files of its own. */
-  public static final int LOG_FILES = 3;
-
-  /** The version that adds erasures. */
-  public static final int ERASURES = 7;
-
-  /** The version that adds the current table. */
-  public static final int CURRENT_TABLE = 8;
-
-  /** The version that adds tags, and the rows of locks and queues. */
-  public static final int COORDINATION = 10;
-
   /** The version of the preceding release, which a cluster keeps until all members read more. */
   public static final int PRECEDING = 10;
 
@@ -56,11 +40,6 @@ public final class StoreFormat {
     }
   }
 
-  /** Whether this program reads stores of this version. */
-  public static boolean isKnown(int version) {
-    return version >= OLDEST && version <= NEWEST;
-  }
-
   /** Returns the key of the row, which is the same in every version. */
   public static byte[] key() {
     return StoreMeta.ascii("format");
@@ -70,18 +49,8 @@ public final class StoreFormat {
     return ByteBuffer.allocate(Integer.BYTES).putInt(version).array();
   }
 
-  /**
-   * Throws {@code UNKNOWN_FORMAT} unless {@code row} names a known version, and {@code
-   * STORAGE_CORRUPTED} if it cannot be read. A missing row counts as version 0.
-   */
-  public static void require(byte @Nullable [] row) {
-    int found = versionIn(row);
-    if (!isKnown(found)) {
-      throw StoreErrors.unknownFormat(found, NEWEST);
-    }
-  }
-
-  static int versionIn(byte @Nullable [] row) {
+  /** Reads the row, or returns 0 if it is missing. Throws {@code STORAGE_CORRUPTED}. */
+  public static int versionIn(byte @Nullable [] row) {
     return row == null ? 0 : StoreMeta.fields("format", row, Integer.BYTES).getInt();
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.mvcc.schema;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.log.Commit;
 import io.varve.log.LogIdentity;
 import io.varve.log.LogRecord;
@@ -11,7 +12,6 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
 import io.varve.model.history.Hold;
-import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.RetentionState;
 import io.varve.model.history.SafePoints;
@@ -22,7 +22,6 @@ import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -42,13 +41,11 @@ import org.jspecify.annotations.Nullable;
  * pruned-to                           | highest safe point, 8 bytes |
  * safe-points                         | safe points of RetentionCodec |
  * secret                              | bytes that only this store knows |
- * retention                           | keep-versions, 4 bytes | keep-age in ms, 8 bytes |
- * retention-state                     | state of RetentionCodec; if it is there, retention is ignored |
+ * retention-state                     | state of RetentionCodec |
  * mirrored-ranges                     | ranges of MirroredRangeCodec |
  * prune-order                         | see {@code OneTimePrune} |
  * log                                 | id of the log, 8 bytes | 1 if it exists, else 0; 1 byte |
  * replaced-log                        | name of a log that is to be deleted, ASCII |
- * group-floor                         | safe point of the cluster, 8 bytes |
  * group-position                      | position of the store in the Raft log, see {@code Replica} |
  * </pre>
  *
@@ -65,7 +62,6 @@ public record StoreMeta(StorageService storage) {
   private static final byte[] SECRET_KEY = ascii("secret");
   private static final byte[] CEILING_KEY = ascii("ceiling");
   private static final byte[] PRUNED_TO_KEY = ascii("pruned-to");
-  private static final byte[] RETENTION_KEY = ascii("retention");
   private static final byte[] SAFE_POINTS_KEY = ascii("safe-points");
   private static final byte[] RETENTION_STATE_KEY = ascii("retention-state");
   private static final byte[] PRUNE_ORDER_KEY = ascii("prune-order");
@@ -74,10 +70,7 @@ public record StoreMeta(StorageService storage) {
   private static final byte[] LOG_KEY = ascii("log");
   private static final byte[] REPLACED_LOG_KEY = ascii("replaced-log");
 
-  private static final byte[] CLUSTER_SAFE_POINT_KEY = ascii("group-floor");
   private static final byte[] POSITION_KEY = ascii("group-position");
-
-  private static final int RETENTION_BYTES = Integer.BYTES + Long.BYTES;
 
   /**
    * The highest revision that may have been assigned.
@@ -110,7 +103,6 @@ public record StoreMeta(StorageService storage) {
       write(rows);
       return idOfNewStore;
     }
-    StoreFormat.require(format);
     if (id == null) {
       throw damaged("store-id", null);
     }
@@ -218,36 +210,43 @@ public record StoreMeta(StorageService storage) {
     return get(SECRET_KEY);
   }
 
-  /** The flushed list of mirrored ranges, or null if the store has no such row. */
-  @Nullable List<MirroredRange> mirroredRanges() {
+  /** The flushed list of mirrored ranges. */
+  List<MirroredRange> mirroredRanges() {
     byte[] row = get(MIRRORED_RANGES_KEY);
-    return row == null ? null : MirroredRangeCodec.decode(ByteBuffer.wrap(row));
+    return row == null ? List.of() : MirroredRangeCodec.decode(ByteBuffer.wrap(row));
   }
 
-  /**
-   * Adds the row that stores the effect of a metadata record. For a commit, this method adds no
-   * row.
-   */
-  public static StorageBatch putState(StorageBatch rows, LogRecord logged) {
+  /** Adds the rows that store the effects of records, except for their keys. */
+  @CanIgnoreReturnValue
+  public StorageBatch putStates(StorageBatch rows, List<LogRecord> records) {
+    RetentionState retention = null;
+    for (LogRecord logged : records) {
+      if (logged instanceof LogRecord.OfRetention change) {
+        retention = change.applyTo(retention == null ? retention() : retention);
+      }
+      putState(rows, logged);
+    }
+    return retention == null
+        ? rows
+        : put(rows, RETENTION_STATE_KEY, RetentionCodec.encode(retention));
+  }
+
+  @CanIgnoreReturnValue
+  private static StorageBatch putState(StorageBatch rows, LogRecord logged) {
     return switch (logged) {
-      case Commit _ -> rows;
+      case LogRecord.OfRetention _ -> rows;
       case LogRecord.ErasureOrder order -> ErasureTable.put(rows, order);
       case LogRecord.HoldChange change ->
           change.hold() == null
               ? rows.delete(ColumnFamily.META, HoldCodec.key(change.id()))
               : HoldCodec.put(rows, change.hold());
-      case LogRecord.MirrorsChange change ->
-          put(rows, MIRRORED_RANGES_KEY, MirroredRangeCodec.encode(change.ranges()));
+      case LogRecord.MirrorsChange _, Commit _ -> {
+        List<MirroredRange> ranges = MirroredRangeTable.rangesSetBy(logged);
+        yield ranges == null
+            ? rows
+            : put(rows, MIRRORED_RANGES_KEY, MirroredRangeCodec.encode(ranges));
+      }
       case LogRecord.PageTokenSecret change -> put(rows, SECRET_KEY, change.secret());
-      case LogRecord.SafePointChange change ->
-          put(rows, CLUSTER_SAFE_POINT_KEY, longs(change.upTo()));
-      case LogRecord.RetentionStateChange change ->
-          put(rows, RETENTION_STATE_KEY, RetentionCodec.encode(change.state()));
-      case LogRecord.RetentionChange change ->
-          put(
-              rows,
-              RETENTION_KEY,
-              putRetention(ByteBuffer.allocate(RETENTION_BYTES), change.retention()).array());
     };
   }
 
@@ -280,10 +279,6 @@ public record StoreMeta(StorageService storage) {
   public void resetForRestore(
       StoreId id, LostRevisions gone, long sinceMs, Hold hold, @Nullable String replacedLog) {
     StorageBatch rows = withoutLog(gone.upTo().value(), replacedLog);
-    if (format() < StoreFormat.LOG_FILES) {
-      // The log inside the copy may have later commits, which must not be replayed.
-      put(rows, StoreFormat.key(), StoreFormat.row(StoreFormat.LOG_FILES));
-    }
     put(rows, LINEAGE_ID_KEY, ascii(lineageId().text()));
     put(rows, STORE_ID_KEY, ascii(id.text()));
     put(rows, RESTORED_KEY, longs(gone.above().value()));
@@ -338,7 +333,7 @@ public record StoreMeta(StorageService storage) {
   private static SafePoints safePoints(byte @Nullable [] byRange, byte @Nullable [] highest) {
     SafePoints stored = RetentionCodec.decodeSafePoints(byRange);
     long ofAll = VersionedKeyCodec.revisionOf(highest);
-    // It is higher if it was written by a program that has one safe point for all keys.
+    // A higher revision applies to all keys.
     return ofAll > stored.highest(KeyRange.ALL) ? stored.raise(KeyRange.ALL, ofAll) : stored;
   }
 
@@ -350,17 +345,9 @@ public record StoreMeta(StorageService storage) {
   /** The flushed state of retention. */
   public RetentionState retention() {
     byte[] row = get(RETENTION_STATE_KEY);
-    if (row != null) {
-      return RetentionCodec.decodeState(ByteBuffer.wrap(row));
-    }
-    byte[] ofAll = get(RETENTION_KEY);
-    RetentionPolicy policy =
-        ofAll == null
-            ? RetentionPolicy.DEFAULTS
-            : RetentionState.policyOf(retention(fields("retention", ofAll, RETENTION_BYTES)));
-    long safePoint = VersionedKeyCodec.revisionOf(get(CLUSTER_SAFE_POINT_KEY));
-    return new RetentionState(
-        policy, List.of(), SafePoints.NONE.raise(KeyRange.ALL, safePoint), List.of());
+    return row == null
+        ? new RetentionState(RetentionPolicy.DEFAULTS, List.of(), SafePoints.NONE, List.of())
+        : RetentionCodec.decodeState(ByteBuffer.wrap(row));
   }
 
   public byte @Nullable [] pruneOrder() {
@@ -391,15 +378,6 @@ public record StoreMeta(StorageService storage) {
       row.putLong(field);
     }
     return row.array();
-  }
-
-  private static ByteBuffer putRetention(ByteBuffer row, Retention retention) {
-    return row.putInt(retention.keepVersions()).putLong(retention.keepAge().toMillis());
-  }
-
-  private static Retention retention(ByteBuffer row) {
-    return validated(
-        "retention", () -> new Retention(row.getInt(), Duration.ofMillis(row.getLong())));
   }
 
   /** The fields of a row, which must have exactly this many bytes. */

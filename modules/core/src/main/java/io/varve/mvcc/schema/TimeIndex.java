@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * time-thinned                            | last second that may lack commits, 8 bytes
  * </pre>
  *
- * <p>{@code CommitSweep} decides which commits stay. Release 0.2.0 has left rows without
- * milliseconds.
+ * <p>{@code CommitSweep} decides which commits stay. A stored row may lack the milliseconds.
  *
  * <p>Thread-safe: it keeps no state of its own. One thread at a time may write.
  */

@@ -4,7 +4,6 @@ import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Invariant;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.model.Revision;
 import io.varve.model.Value;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.MergingIterator;
@@ -12,7 +11,6 @@ import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageRow;
 import io.varve.storage.StorageService;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VersionTables {
   /*
-   * A version enters one table before it leaves the other. Three rules keep a reader from missing it:
+   * A version enters one table before it leaves the other. Two rules keep a reader from missing it:
    *
    *  - A flush moves versions to the history, so a reader looks at the current table first.
-   *  - The conversion moves versions the other way, and publishes its boundary in between. A reader
-   *    repeats its work if the boundary has moved.
    *  - The current table does not say when a key was deleted. So `newest` rises before an ingestion,
    *    and a reader compares it with its snapshot after it has looked at the table.
    */
@@ -82,33 +78,21 @@ public final class VersionTables {
     state = next;
   }
 
-  /**
-   * Returns the newest flushed version of a key.
-   *
-   * @param maxBytes the bytes after which a row of the history is cut off
-   */
-  public Version newest(Key key, int maxBytes) {
-    if (!state.isConverted(key)) {
-      Version found = seek(key, Revision.MAX_VALUE, maxBytes);
-      if (!state.isConverted(key)) {
-        return found;
-      }
-    }
+  /** Returns the newest flushed version of a key. */
+  public Version newest(Key key) {
     CurrentRow row = CurrentRow.find(storage, key);
     return row == null
         ? new Version(newest, null)
         : new Version(row.revision(), VersionValueCodec.decode(row.version()));
   }
 
-  /** Returns the flushed version of a key at a snapshot, cut off like {@link #newest}. */
+  /**
+   * Returns the flushed version of a key at a snapshot.
+   *
+   * @param maxBytes the bytes after which a row of the history is cut off
+   */
   public Version at(Key key, long snapshot, int maxBytes) {
-    if (!state.isConverted(key)) {
-      Version found = seek(key, snapshot, maxBytes);
-      if (!state.isConverted(key)) {
-        return found;
-      }
-    }
-    Version current = newest(key, maxBytes);
+    Version current = newest(key);
     return current.revision() <= snapshot ? current : seek(key, snapshot, maxBytes);
   }
 
@@ -158,7 +142,7 @@ public final class VersionTables {
    * other versions.
    */
   public StorageIterator iterateLive(KeyRange range, long snapshot) {
-    if (state.boundary() == null && newest <= snapshot) {
+    if (newest <= snapshot) {
       StorageIterator current = iterateCurrent(range);
       if (newest <= snapshot) {
         return current;
@@ -175,17 +159,10 @@ public final class VersionTables {
 
   /** Opens an iterator over all versions of a range. */
   public StorageIterator iterateAll(KeyRange range) {
-    while (true) {
-      Key boundary = state.boundary();
-      StorageIterator all = union(storage, range);
-      if (Objects.equals(boundary, state.boundary())) {
-        return all;
-      }
-      all.close();
-    }
+    return union(storage, range);
   }
 
-  /** Works like {@link #iterateAll}, for maintenance, which never runs beside the conversion. */
+  /** Opens an iterator over all versions of a range of {@code storage}. */
   public static StorageIterator union(StorageService storage, KeyRange range) {
     StorageIterator current = new CurrentIterator(storage, range);
     try {

@@ -37,9 +37,6 @@ public final class VersionedKeyCodec {
   /** Reserved row: the history has no version above this revision (8 bytes) that is not flushed. */
   public static final byte[] PREPARED = reserved("prepared");
 
-  /** Reserved row: the flushed revision, 8 bytes, until the store has a {@link TableState}. */
-  public static final byte[] FLUSHED = reserved("flushed");
-
   /** A row key that sorts below every version and above every reserved row. */
   @SuppressWarnings("MutablePublicArray") // a seek target, never written
   public static final byte[] FIRST_VERSION = {0, 1};
@@ -116,7 +113,7 @@ public final class VersionedKeyCodec {
   }
 
   /** Whether a position is that of a version, and not a bound. */
-  static boolean hasRevision(byte[] position) {
+  public static boolean hasRevision(byte[] position) {
     int terminator = position.length - Long.BYTES - TERMINATOR_BYTES;
     return terminator > 0 && position[terminator] == 0 && position[terminator + 1] == 0;
   }

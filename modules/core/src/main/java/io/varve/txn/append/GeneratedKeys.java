@@ -203,7 +203,7 @@ public final class GeneratedKeys {
   public static List<Key> storedWith(MvccStore store, CommittedIdempotencyRecord named) {
     CommittedIdempotencyRecord stored = store.idempotency().find(idOf(named.record()));
     if (stored == null || stored.revision() != named.revision()) {
-      // Version 0.3.0 named the record after the revision.
+      // A stored record may also be named after the revision.
       stored =
           store
               .idempotency()

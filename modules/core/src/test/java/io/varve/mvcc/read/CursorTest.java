@@ -89,7 +89,7 @@ final class CursorTest {
   void flushedCursor_skipsReservedRows() {
     try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
       files.put(VersionedKeyCodec.SAFE_POINT, VersionedKeyCodec.revisionBytes(1));
-      files.put(VersionedKeyCodec.FLUSHED, VersionedKeyCodec.revisionBytes(1));
+      files.put(VersionedKeyCodec.PREPARED, VersionedKeyCodec.revisionBytes(1));
       files.commit();
     }
     commit(new Write(Key.wrap(new byte[] {0}), Value.of("v")));

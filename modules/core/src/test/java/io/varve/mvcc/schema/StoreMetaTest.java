@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests for {@link StoreMeta}. The bytes are on disk: never change an expected value. */
 final class StoreMetaTest {
@@ -55,33 +54,6 @@ final class StoreMetaTest {
     meta.openOrCreate(ID, StoreFormat.NEWEST);
 
     assertThat(meta.openOrCreate(StoreId.of(1), StoreFormat.NEWEST)).isEqualTo(ID);
-  }
-
-  @Test
-  void openOrCreate_unknownFormat() {
-    meta.openOrCreate(ID, StoreFormat.NEWEST);
-    write(text("format"), hex("0000000c"));
-
-    assertThat(
-            StoreFailure.expect(
-                    ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID, StoreFormat.NEWEST))
-                .context())
-        .containsEntry("found", 12)
-        .containsEntry("known", 11);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"00000000", "00000001"})
-  void openOrCreate_earlierFormat(String format) {
-    meta.openOrCreate(ID, StoreFormat.NEWEST);
-    write(text("format"), hex(format));
-
-    assertThat(
-            StoreFailure.expect(
-                    ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID, StoreFormat.NEWEST))
-                .detail())
-        .contains("Run the version of Varve that wrote it");
-    assertThat(rows()).contains("format=" + format);
   }
 
   @Test
@@ -154,26 +126,21 @@ final class StoreMetaTest {
   }
 
   @Test
-  void openOrCreate_storeIdWithoutAFormat_isRefused() {
-    write(text("store-id"), text("0000000000abcdef"));
-
-    StoreFailure.expect(ErrorCode.UNKNOWN_FORMAT, () -> meta.openOrCreate(ID, StoreFormat.NEWEST));
-  }
-
-  @Test
   void singleRows_goldenBytes() {
     meta.writeCeiling(new StoreMeta.Ceiling(258, true));
     meta.writeSafePoints(SafePoints.NONE.raise(KeyRange.prefix(Key.of("a")), 259));
     meta.write(
-        StoreMeta.putState(
+        meta.putStates(
             new StorageBatch(),
-            new LogRecord.RetentionChange(1, 0, 0, new Retention(10, Duration.ofMinutes(5)))));
+            List.of(
+                new LogRecord.RetentionChange(1, 0, 0, new Retention(10, Duration.ofMinutes(5))),
+                new LogRecord.SafePointChange(2, 1, 0, 1))));
 
     assertThat(rows())
         .containsExactly(
             "ceiling=000000000000010201",
             "pruned-to=0000000000000103",
-            "retention=0000000a00000000000493e0",
+            "retention-state=" + "0b000000" + "00" + "01000001" + "00",
             "safe-points=03" + "00016100" + "016101628302" + "01620000");
     assertThat(meta.ceiling()).isEqualTo(new StoreMeta.Ceiling(258, true));
     assertThat(meta.safePoints().exactAt(258).ranges()).hasSize(2);
@@ -226,9 +193,6 @@ final class StoreMetaTest {
     "ceiling, 0000000000000102",
     "ceiling, ffffffffffffffff00",
     "pruned-to, 00",
-    "retention, 0000000a",
-    "retention, 000000000000000000000000",
-    "retention, 00000001ffffffffffffffff",
     "safe-points, 0100",
     "retention-state, 0100",
     "log, 0000000000000001"
@@ -242,9 +206,9 @@ final class StoreMetaTest {
 
   private @Nullable Object read(String name) {
     return switch (name) {
-      case "format" -> meta.openOrCreate(ID, StoreFormat.NEWEST);
+      case "format" -> new StoreFormat(meta);
       case "ceiling" -> meta.ceiling();
-      case "retention", "retention-state" -> meta.retention();
+      case "retention-state" -> meta.retention();
       case "log" -> meta.log();
       default -> meta.safePoints();
     };

@@ -38,7 +38,7 @@ final class VersionedKeyCodecTest {
 
   @Test
   void reservedRows_goldenBytes() {
-    assertThat(hex(VersionedKeyCodec.FLUSHED)).isEqualTo("0000666c7573686564");
+    assertThat(hex(VersionedKeyCodec.PREPARED)).isEqualTo("00007072657061726564");
     assertThat(hex(VersionedKeyCodec.SAFE_POINTS)).isEqualTo("0000666c6f6f7273");
     assertThat(hex(VersionedKeyCodec.FIRST_VERSION)).isEqualTo("0001");
     assertThat(hex(VersionedKeyCodec.revisionBytes(258))).isEqualTo("0000000000000102");
@@ -50,7 +50,7 @@ final class VersionedKeyCodecTest {
   void reservedRows_sortBelowEveryVersion() {
     byte[] smallest = VersionedKeyCodec.encode(Key.wrap(new byte[] {0}), Revision.MAX_VALUE);
 
-    assertThat(below(VersionedKeyCodec.FLUSHED, VersionedKeyCodec.FIRST_VERSION)).isTrue();
+    assertThat(below(VersionedKeyCodec.PREPARED, VersionedKeyCodec.FIRST_VERSION)).isTrue();
     assertThat(below(VersionedKeyCodec.SAFE_POINTS, VersionedKeyCodec.FIRST_VERSION)).isTrue();
     assertThat(below(VersionedKeyCodec.FIRST_VERSION, smallest)).isTrue();
   }

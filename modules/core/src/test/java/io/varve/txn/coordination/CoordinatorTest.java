@@ -18,9 +18,6 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.gc.GarbageCompactor;
 import io.varve.mvcc.gc.PruneRequest;
-import io.varve.mvcc.schema.OlderStores;
-import io.varve.mvcc.schema.StoreFormat;
-import io.varve.mvcc.schema.TableState;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.FailingStorageService;
 import io.varve.storage.StorageIterator;
@@ -445,30 +442,6 @@ final class CoordinatorTest {
       }
     }
     return count;
-  }
-
-  @Test
-  void storeOfVersion040_flushesJobsBeforeItsConversion() {
-    OlderStores.setFormat(storage, StoreFormat.ERASURES);
-    crash();
-    Key key = Key.of("old");
-    var _ =
-        commit(
-            view -> {
-              view.put(key, Value.of("v"));
-              return true;
-            });
-    store.flush();
-    assertThat(TableState.read(storage).hasOneTable()).isTrue();
-    store.raiseFormat(StoreFormat.PRECEDING); // as the opening does
-
-    List<JobId> added = add(2, Duration.ZERO);
-    store.flush();
-    crash();
-    store.prune(PruneRequest.scheduled(DAY));
-
-    assertThat(jobs()).map(Job::id).isEqualTo(added);
-    assertThat(TableState.read(storage).keys()).isOne();
   }
 
   private static LeaseRequest requestOf(String caller, String id) {

@@ -1,0 +1,80 @@
+package io.varve.migration;
+
+import io.varve.model.StoreErrors;
+import io.varve.model.api.ErrorCode;
+import io.varve.mvcc.MvccSettings;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageFile;
+import io.varve.storage.StorageService;
+import io.varve.storage.rocksdb.RocksDbStorageService;
+import java.nio.ByteBuffer;
+import java.time.InstantSource;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store that any release may have written, as the steps of a migration see it.
+ *
+ * @param storage takes all reads and writes of rows
+ * @param engine the database below {@code storage}, for its retired column family
+ * @param isShared tells whether a checkpoint has a hard link to a file of the database
+ * @param settings null for a copy of a checkpoint, which has no commit log
+ * @param batchBytes roughly the bytes of rows that a step reads between two durable writes
+ */
+record OlderStore(
+    StorageService storage,
+    RocksDbStorageService engine,
+    Predicate<StorageFile> isShared,
+    @Nullable MvccSettings settings,
+    InstantSource clock,
+    long batchBytes) {
+
+  /** Returns a row of {@code meta}, or null. */
+  byte @Nullable [] row(String name) {
+    return storage.get(ColumnFamily.META, StoreMeta.ascii(name));
+  }
+
+  /** Returns a batch that writes a row of {@code meta}. */
+  static StorageBatch put(String name, byte[] row) {
+    return new StorageBatch().put(ColumnFamily.META, StoreMeta.ascii(name), row);
+  }
+
+  /** Returns a batch that deletes a row of {@code meta}. */
+  static StorageBatch delete(String name) {
+    return new StorageBatch().delete(ColumnFamily.META, StoreMeta.ascii(name));
+  }
+
+  /** Whether the engine has yet to create the store, or has lost all rows of {@code meta}. */
+  boolean isNew() {
+    return row("format") == null && row("store-id") == null;
+  }
+
+  /** Throws {@code UNKNOWN_FORMAT} unless this program reads the store. */
+  void requireKnownFormat() {
+    if (!isNew()) {
+      Formats.requireRow(row("format"));
+    }
+  }
+
+  /** Returns the batch that raises the format; empty if the format is high enough. */
+  StorageBatch raiseFormatTo(int format) {
+    byte[] row = row("format");
+    return row == null || ByteBuffer.wrap(row).getInt() >= format
+        ? new StorageBatch()
+        : put("format", ByteBuffer.allocate(Integer.BYTES).putInt(format).array());
+  }
+
+  /** Throws {@code DISK_FULL} unless the disk has this space. The store's quota does not count. */
+  void requireSpace(long bytes) {
+    long free = bytes == 0 ? 0 : storage.stats().diskFreeBytes();
+    if (free < bytes) {
+      throw StoreErrors.of(
+          ErrorCode.DISK_FULL,
+          ("The upgrade of the store needs %s bytes of disk space, and %s are free. Delete old"
+                  + " checkpoints, or enlarge the volume. Varve 0.5.0 can still open the store.")
+              .formatted(bytes, free));
+    }
+  }
+}
