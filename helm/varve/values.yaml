@@ -466,12 +466,12 @@ containerSecurityContext:
   seccompProfile:
     type: RuntimeDefault
 
-# -- Timing of the startup probe. The default allows ten minutes, because the server does not listen until it has replayed
-# its commit log.
+# -- Timing of the startup probe. The default allows an hour, because the server does not listen until it has converted an
+# older store and replayed its commit log. A conversion that the probe ends continues with the next start.
 startupProbe:
   periodSeconds: 1
   timeoutSeconds: 3
-  failureThreshold: 600
+  failureThreshold: 3600
   terminationGracePeriodSeconds: 15
 # -- Timing of the liveness probe. The probe ignores the state of the store, because a restart would not solve a problem such
 # as a full disk. The probe has its own short grace period, so that a hung container is not given the long grace period of

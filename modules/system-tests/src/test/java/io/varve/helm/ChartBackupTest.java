@@ -70,7 +70,7 @@ final class ChartBackupTest {
   @Test
   void restore_isNotEndedByTheStartupProbe() {
     Node probe = Chart.render(CLUSTER, Map.of("restore.from", URL)).container().at("startupProbe");
-    assertThat(probe.at("failureThreshold").number()).isEqualTo(600 + 86_400);
+    assertThat(probe.at("failureThreshold").number()).isEqualTo(3_600 + 86_400);
     assertThat(Chart.render(EVERYTHING).container().at("startupProbe", "failureThreshold").number())
         .as("7,205 s more, in periods of 10 s")
         .isEqualTo(180 + 721);

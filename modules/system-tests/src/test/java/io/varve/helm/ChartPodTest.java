@@ -73,7 +73,7 @@ final class ChartPodTest {
 
   @ParameterizedTest
   @CsvSource({
-    "startupProbe, /startupz, 1, 3, 600",
+    "startupProbe, /startupz, 1, 3, 3600",
     "livenessProbe, /livez, 10, 5, 6",
     "readinessProbe, /readyz, 1, 1, 6"
   })
