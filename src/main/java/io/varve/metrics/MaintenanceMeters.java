@@ -9,7 +9,7 @@ import io.varve.checkpoint.CheckpointService;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.PruneJob;
 import io.varve.mvcc.flush.FlushResult;
-import io.varve.mvcc.gc.PruneResult;
+import io.varve.mvcc.prune.PruneResult;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 

@@ -1,7 +1,7 @@
 package io.varve.offline;
 
 import io.varve.model.Key;
-import io.varve.mvcc.schema.CoordinationTable;
+import io.varve.mvcc.coordination.CoordinationTable;
 import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.VersionRowKeys;
 import io.varve.storage.ColumnFamily;

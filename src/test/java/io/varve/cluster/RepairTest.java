@@ -27,7 +27,7 @@ import io.varve.model.api.StoreException;
 import io.varve.model.history.Provenance;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StoreCommits;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.prune.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.offline.CheckCommand;
 import io.varve.testing.LogLines;

@@ -18,6 +18,8 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.RestorePreparer;
 import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
@@ -180,7 +182,7 @@ final class LogFamilyMigrationTest {
               .map(name -> new ColumnFamilyDescriptor(name.getBytes(US_ASCII), familyOptions))
               .toList();
       try (RocksDB db = RocksDB.open(options, engine.directory().toString(), families, handles)) {
-        db.delete(handles.getLast(), StoreMeta.longs(revision));
+        db.delete(handles.getLast(), MetaRow.longs(revision));
         handles.forEach(ColumnFamilyHandle::close);
       }
     }

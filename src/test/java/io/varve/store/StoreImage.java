@@ -14,7 +14,7 @@ import io.varve.model.Value;
 import io.varve.model.history.Retention;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StoreCommits;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.prune.PruneRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -23,7 +23,7 @@ import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StoreCommits;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.prune.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.storage.rocksdb.NoLeaks;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.jobs.JobRunner;
 import io.varve.jobs.MaintenanceJobs;
 import io.varve.mvcc.flush.FlushResult;
-import io.varve.mvcc.gc.PruneResult;
+import io.varve.mvcc.prune.PruneResult;
 import io.varve.web.Api.Problem;
 import io.varve.web.Api.Response;
 import java.io.IOException;

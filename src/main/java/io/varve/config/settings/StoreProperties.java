@@ -9,7 +9,7 @@ import io.varve.model.api.Durability;
 import io.varve.model.history.HoldLimits;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.schema.IdempotencyLimits;
+import io.varve.mvcc.idempotency.IdempotencyLimits;
 import io.varve.security.access.KeyPrefixParser;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.store.DataDirectory;

@@ -7,7 +7,7 @@ import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.history.Hold;
-import io.varve.mvcc.RevisionHolds;
+import io.varve.mvcc.holds.RevisionHolds;
 import io.varve.store.StoreManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.FieldValidation;

@@ -5,7 +5,7 @@ import io.varve.checkpoint.CheckpointManifest;
 import io.varve.jobs.CheckpointStats;
 import io.varve.jobs.JobTotals;
 import io.varve.mvcc.flush.FlushResult;
-import io.varve.mvcc.gc.PruneResult;
+import io.varve.mvcc.prune.PruneResult;
 import io.varve.web.openapi.Doc;
 import org.jspecify.annotations.Nullable;
 

@@ -10,7 +10,7 @@ import io.varve.model.api.ErrorCode;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.Hold;
 import io.varve.model.history.TagName;
-import io.varve.mvcc.Tags;
+import io.varve.mvcc.holds.Tags;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.ReadPoint;

@@ -14,7 +14,7 @@ import io.varve.model.api.Durability;
 import io.varve.model.api.StoreException;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.StoreCommits;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.prune.PruneRequest;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.storage.StorageFile;
 import io.varve.testing.LogLines;

@@ -18,7 +18,7 @@ import io.varve.model.history.Erasure;
 import io.varve.model.history.TagName;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.StoreCommits;
-import io.varve.mvcc.Tags;
+import io.varve.mvcc.holds.Tags;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.Snapshot;
 import java.io.IOException;

@@ -28,6 +28,7 @@ import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.ReopenState;
 import io.varve.mvcc.schema.TimeIndex;
+import io.varve.mvcc.table.Sweep;
 import io.varve.storage.BitRot;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
@@ -209,7 +210,7 @@ final class TestCluster implements AutoCloseable {
     void thinTimeIndex() {
       var _ =
           new TimeIndex(Objects.requireNonNull(storage))
-              .sweep(0, Long.MAX_VALUE, (_, _) -> false, 1000);
+              .sweep(new Sweep(0, Long.MAX_VALUE, (_, _) -> false, (_, _) -> false, 1000), 0);
     }
 
     void report(NodeProfile changed) {

@@ -2,10 +2,10 @@ package io.varve.checkpoint;
 
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
+import io.varve.mvcc.erasure.ErasureLedger;
+import io.varve.mvcc.erasure.ErasureTable;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.mvcc.recovery.RestorePreparer;
-import io.varve.mvcc.schema.ErasureLedger;
-import io.varve.mvcc.schema.ErasureTable;
 import io.varve.storage.StorageFile;
 import io.varve.storage.StorageService;
 import java.io.IOException;

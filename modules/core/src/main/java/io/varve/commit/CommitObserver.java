@@ -1,15 +1,11 @@
 package io.varve.commit;
 
-import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 
 /** Receives the events of a {@link CommitPipeline}. */
 public interface CommitObserver {
-  /** A commit is in a memtable and not visible yet. Called under the commit lock, in order. */
-  void ordered(Commit commit);
-
-  /** Like {@link #ordered}, for a record that changes something other than keys. */
-  void metadataChanged(LogRecord change);
+  /** A record is in a memtable and not visible yet. Called under the commit lock, in order. */
+  void ordered(LogRecord logged);
 
   /** Unflushed data has reached the size at which a flush is due. Must return quickly. */
   void flushNeeded();

@@ -216,7 +216,7 @@ public final class CommitPipeline {
     try {
       LogRecord logged = revisions.next(change);
       memTables.apply(logged);
-      observer.metadataChanged(logged);
+      observer.ordered(logged);
       return append(logged, CommitCallbacks.BLIND);
     } catch (RuntimeException | Error e) {
       becomeReadOnly("Applying a metadata change failed.", e);

@@ -11,4 +11,19 @@ public interface MetadataChange {
   default int extraBytes() {
     return 0;
   }
+
+  /** Returns {@code change} with these {@link #extraBytes}. */
+  static MetadataChange withExtraBytes(int bytes, MetadataChange change) {
+    return new MetadataChange() {
+      @Override
+      public LogRecord at(long revision, long previous, long timeMs) {
+        return change.at(revision, previous, timeMs);
+      }
+
+      @Override
+      public int extraBytes() {
+        return bytes;
+      }
+    };
+  }
 }

@@ -8,7 +8,7 @@ import io.varve.model.history.Erasure;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.Eraser;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.schema.ErasureLedger;
+import io.varve.mvcc.erasure.ErasureLedger;
 import io.varve.store.StoreManager;
 import io.varve.store.StoreSession;
 import io.varve.txn.coordination.Queues;

@@ -2,7 +2,7 @@ package io.varve.jobs;
 
 import io.varve.backpressure.WriteMonitorStats;
 import io.varve.mvcc.flush.FlushResult;
-import io.varve.mvcc.gc.PruneResult;
+import io.varve.mvcc.prune.PruneResult;
 import io.varve.store.StoreManager;
 import java.util.concurrent.Executor;
 import java.util.function.Function;

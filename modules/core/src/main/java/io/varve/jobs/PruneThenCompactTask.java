@@ -2,7 +2,7 @@ package io.varve.jobs;
 
 import io.varve.model.api.StoreException;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.gc.PruneResult;
+import io.varve.mvcc.prune.PruneResult;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;

@@ -3,7 +3,7 @@ package io.varve.jobs;
 import io.varve.backpressure.WriteMonitorStats;
 import io.varve.model.api.StoreException;
 import io.varve.mvcc.flush.FlushResult;
-import io.varve.mvcc.gc.PruneResult;
+import io.varve.mvcc.prune.PruneResult;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;

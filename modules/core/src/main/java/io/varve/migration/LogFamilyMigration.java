@@ -16,6 +16,8 @@ import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
+import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.StorageIterator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -81,7 +83,7 @@ record LogFamilyMigration(OlderStore store) implements Migration {
       return false;
     }
     try (StorageIterator rows = store.engine().iterateRetiredFamily()) {
-      rows.seek(StoreMeta.longs(flushed() + 1));
+      rows.seek(MetaRow.longs(flushed() + 1));
       return rows.valid();
     }
   }
@@ -161,7 +163,7 @@ record LogFamilyMigration(OlderStore store) implements Migration {
 
   private void copy(Chain chain, CommitLog files) {
     try (StorageIterator rows = store.engine().iterateRetiredFamily()) {
-      rows.seek(StoreMeta.longs(chain.base() + 1));
+      rows.seek(MetaRow.longs(chain.base() + 1));
       long copied = chain.base();
       while (copied < chain.end()) {
         List<LogRecord> batch = new ArrayList<>();
@@ -177,7 +179,7 @@ record LogFamilyMigration(OlderStore store) implements Migration {
   }
 
   private static LogRecord read(StorageIterator rows) {
-    long revision = StoreMeta.fields("log", rows.key(), Long.BYTES).getLong();
+    long revision = new MetaRow("log").longOf(rows.key());
     return LogRecordCodec.read(revision, ByteBuffer.wrap(rows.value()));
   }
 }

@@ -12,7 +12,7 @@ import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionState;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.schema.LostRevisionTable;
-import io.varve.mvcc.schema.MirroredRangeTable;
+import io.varve.mvcc.mirror.MirroredRangeTable;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.VersionedKeyCodec;

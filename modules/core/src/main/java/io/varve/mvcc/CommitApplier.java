@@ -2,9 +2,9 @@ package io.varve.mvcc;
 
 import io.varve.commit.CommitObserver;
 import io.varve.commit.Watermarks;
-import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.memtable.MemTables;
+import io.varve.mvcc.holds.RevisionHolds;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -23,16 +23,12 @@ record CommitApplier(
     commitLock.lock();
     try {
       memTables.apply(logged);
-      if (logged instanceof Commit commit) {
-        observer.ordered(commit);
-      } else {
-        observer.metadataChanged(logged);
-      }
+      observer.ordered(logged);
     } finally {
       commitLock.unlock();
     }
     if (logged instanceof LogRecord.HoldChange change) {
-      holds.apply(change);
+      holds.replay(change);
     }
     watermarks.publish(logged.revision());
   }

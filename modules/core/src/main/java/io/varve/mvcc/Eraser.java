@@ -7,11 +7,12 @@ import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.history.Erasure;
 import io.varve.model.history.Hold;
-import io.varve.mvcc.gc.ErasureSurvey;
+import io.varve.mvcc.coordination.CoordinationTable;
+import io.varve.mvcc.erasure.ErasureLedger;
+import io.varve.mvcc.erasure.ErasureSurvey;
+import io.varve.mvcc.erasure.ErasureTable;
 import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.read.SnapshotRegistry;
-import io.varve.mvcc.schema.CoordinationTable;
-import io.varve.mvcc.schema.ErasureTable;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
@@ -52,12 +53,10 @@ public final class Eraser {
   private final StorageService storage;
   private final VersionTables tables;
   private final ErasureTable table;
-  private final LoggedRetention logged;
   private final RetentionManager retention;
   private final MaintenanceCoordinator maintenance;
   private final SnapshotRegistry registry;
   private final @Nullable BackupPin backup;
-  private final long newestAtStart;
 
   /**
    * For each erasure that is delayed by open snapshots, the revisions that were in use when the
@@ -89,13 +88,11 @@ public final class Eraser {
     this.store = store;
     this.storage = parts.storage;
     this.tables = parts.tables;
-    this.table = new ErasureTable(storage);
-    this.logged = parts.logged;
+    this.table = parts.erasures;
     this.retention = parts.retention;
     this.maintenance = parts.maintenance;
     this.registry = parts.registry;
     this.backup = parts.settings.logs().backup();
-    this.newestAtStart = table.list().stream().mapToLong(Erasure::revision).max().orElse(0);
   }
 
   /**
@@ -133,7 +130,7 @@ public final class Eraser {
 
   /** The revision of the newest erasure; 0 if there is none. Reads nothing. */
   public long newest() {
-    return Math.max(newestAtStart, logged.lastErasure());
+    return table.newest();
   }
 
   /** Returns the unfinished and the last finished erasures, the oldest first. May flush. */
@@ -154,14 +151,18 @@ public final class Eraser {
     return Math.min(table.erasedTo(), store.commitLog().bounds().base());
   }
 
+  /** Returns the erasures that are not complete, the oldest first. May flush. */
+  List<Erasure> pending() {
+    long erasedTo = erasedTo();
+    return list().stream().filter(erasure -> erasure.revision() > erasedTo).toList();
+  }
+
   /**
    * Takes every step that is possible now, which may take long. Returns the obstacles that the
    * remaining steps wait for.
    */
   public List<Erasure.Obstacle> advance(Redaction redaction) {
-    long erasedTo = erasedTo();
-    List<Erasure> pending =
-        list().stream().filter(erasure -> erasure.revision() > erasedTo).toList();
+    List<Erasure> pending = pending();
     Purge purge = running;
     if (purge == null) {
       List<Erasure> removed =
@@ -207,7 +208,7 @@ public final class Eraser {
     if (!held.isEmpty() && held.equals(heldBack.get(erasure))) {
       return false;
     }
-    boolean isRemoved = maintenance.erase(erasure);
+    boolean isRemoved = maintenance.erase(erasure, new ErasureLedger(storage));
     if (isRemoved) {
       heldBack.remove(erasure);
     } else {

@@ -4,7 +4,10 @@ import io.varve.commit.CommitPipeline;
 import io.varve.commit.StoreStateMachine;
 import io.varve.commit.Watermarks;
 import io.varve.log.CommitLog;
+import io.varve.model.Invariant;
+import io.varve.model.StoreErrors;
 import io.varve.mvcc.recovery.SyncedRevisionFile;
+import java.time.Duration;
 
 /** Syncs the log, and notes how far it is synced. A failed sync is not tried again. */
 record LogSyncer(
@@ -32,6 +35,31 @@ record LogSyncer(
         commits.becomeReadOnly("Syncing the log failed.", e);
         throw e;
       }
+    }
+  }
+
+  /**
+   * Waits until {@code revision} is visible and is on stable storage in the log. The wait is needed
+   * because ingested files are durable at once, and must not get ahead of the log.
+   */
+  void prepareFlush(long revision) {
+    awaitVisible(revision);
+    syncLocally(revision);
+    Invariant.check(
+        log.bounds().durable() >= revision,
+        "the commit log must be synced before a flush",
+        revision,
+        log.bounds().durable());
+  }
+
+  private void awaitVisible(long revision) {
+    try {
+      while (!watermarks.await(revision, Duration.ofSeconds(1))) {
+        state.requireLive();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw StoreErrors.shuttingDown();
     }
   }
 

@@ -2,21 +2,18 @@ package io.varve.mvcc;
 
 import io.varve.commit.CommitPipeline;
 import io.varve.commit.StoreStateMachine;
-import io.varve.commit.Watermarks;
 import io.varve.log.CommitLog;
-import io.varve.model.Invariant;
-import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.model.history.Erasure;
 import io.varve.model.history.PruneOrder;
+import io.varve.mvcc.erasure.ErasureLedger;
 import io.varve.mvcc.flush.CompactionPostponement;
 import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.flush.Flusher;
-import io.varve.mvcc.gc.GarbageCollector;
-import io.varve.mvcc.gc.PruneRequest;
-import io.varve.mvcc.gc.PruneResult;
-import java.time.Duration;
+import io.varve.mvcc.prune.PruneRequest;
+import io.varve.mvcc.prune.PruneResult;
+import io.varve.mvcc.prune.Pruner;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +35,9 @@ final class MaintenanceCoordinator {
   private final ReentrantLock stepLock = new ReentrantLock(true);
 
   private final Flusher flusher;
-  private final GarbageCollector collector;
+  private final Pruner collector;
   private final RetentionManager retention;
   private final StoreStateMachine state;
-  private final Watermarks watermarks;
   private final CommitLog log;
   private final LogSyncer logSync;
   private final CommitPipeline commits;
@@ -50,10 +46,9 @@ final class MaintenanceCoordinator {
 
   MaintenanceCoordinator(
       Flusher flusher,
-      GarbageCollector collector,
+      Pruner collector,
       RetentionManager retention,
       StoreStateMachine state,
-      Watermarks watermarks,
       CommitLog log,
       LogSyncer logSync,
       CommitPipeline commits,
@@ -62,7 +57,6 @@ final class MaintenanceCoordinator {
     this.collector = collector;
     this.retention = retention;
     this.state = state;
-    this.watermarks = watermarks;
     this.log = log;
     this.logSync = logSync;
     this.commits = commits;
@@ -82,7 +76,7 @@ final class MaintenanceCoordinator {
     stepLock.lock();
     try {
       state.requireLive();
-      FlushResult result = flusher.flush(this::prepareFlush);
+      FlushResult result = flusher.flush(logSync::prepareFlush);
       commits.signalCapacity();
       postponement.afterFlush(result.bytes());
       if (result.bytes() > 0) {
@@ -96,31 +90,6 @@ final class MaintenanceCoordinator {
       throw e;
     } finally {
       stepLock.unlock();
-    }
-  }
-
-  /**
-   * Waits until {@code revision} is visible and is on stable storage in the log. The wait is needed
-   * because ingested files are durable at once, and must not get ahead of the log.
-   */
-  private void prepareFlush(long revision) {
-    awaitVisible(revision);
-    logSync.syncLocally(revision);
-    Invariant.check(
-        log.bounds().durable() >= revision,
-        "the commit log must be synced before a flush",
-        revision,
-        log.bounds().durable());
-  }
-
-  private void awaitVisible(long revision) {
-    try {
-      while (!watermarks.await(revision, Duration.ofSeconds(1))) {
-        state.requireLive();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw StoreErrors.shuttingDown();
     }
   }
 
@@ -174,14 +143,15 @@ final class MaintenanceCoordinator {
   }
 
   /**
-   * Removes the versions that an erasure covers, in the same way as a prune. Returns false if open
-   * snapshots or holds still protect some versions.
+   * Records an erasure in the ledger, and removes its versions in the same way as a prune. Returns
+   * false if open snapshots or holds still protect some versions.
    */
-  boolean erase(Erasure erasure) {
+  boolean erase(Erasure erasure, ErasureLedger ledger) {
     pruneLock.lock();
     stepLock.lock();
     try {
       state.requireLive();
+      ledger.record(erasure, ledger.storage(), this::yieldToFlush);
       return collector.erase(erasure, this::yieldToFlush);
     } finally {
       stepLock.unlock();

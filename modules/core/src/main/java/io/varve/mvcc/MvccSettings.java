@@ -7,8 +7,8 @@ import io.varve.model.history.HoldLimits;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.TemporaryKeys;
+import io.varve.mvcc.idempotency.IdempotencyLimits;
 import io.varve.mvcc.recovery.CommitLogOptions;
-import io.varve.mvcc.schema.IdempotencyLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 

@@ -13,9 +13,13 @@ import io.varve.model.api.Durability;
 import io.varve.model.status.StorageStats;
 import io.varve.model.status.StoreState;
 import io.varve.model.status.StoreStatus;
+import io.varve.mvcc.coordination.CoordinationTable;
 import io.varve.mvcc.flush.FlushResult;
-import io.varve.mvcc.gc.PruneRequest;
-import io.varve.mvcc.gc.PruneResult;
+import io.varve.mvcc.holds.RevisionHolds;
+import io.varve.mvcc.holds.Tags;
+import io.varve.mvcc.idempotency.IdempotencyTable;
+import io.varve.mvcc.prune.PruneRequest;
+import io.varve.mvcc.prune.PruneResult;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.KeyCounter;
 import io.varve.mvcc.read.Snapshot;
@@ -23,8 +27,6 @@ import io.varve.mvcc.read.SnapshotManager;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.mvcc.recovery.CheckpointDescriptor;
 import io.varve.mvcc.recovery.ReopenState;
-import io.varve.mvcc.schema.CoordinationTable;
-import io.varve.mvcc.schema.IdempotencyTable;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,7 +78,15 @@ public final class MvccStore implements AutoCloseable {
     this.shutdown = new StoreShutdown(parts);
     this.keyCounter = new KeyCounter(snapshots);
     this.eraser = new Eraser(this, parts);
-    this.tags = new Tags(this, parts::allowsNewRecords);
+    this.tags =
+        new Tags(
+            parts.holds,
+            snapshots,
+            state,
+            parts.clock,
+            retention::maxHistoryBytes,
+            eraser::pending,
+            parts::allowsNewRecords);
   }
 
   // Reading.
@@ -150,7 +160,8 @@ public final class MvccStore implements AutoCloseable {
 
   /** The durable records of all kinds, for a backup. */
   public LogExport logExport() {
-    return new LogExport(this, parts.commitLock, parts.lost, snapshots.clockErrors(), parts.format);
+    return new LogExport(
+        this, parts.commitLock, parts.lost, parts.lookup.clockErrors(), parts.format);
   }
 
   /** The newest revision that can be read. */

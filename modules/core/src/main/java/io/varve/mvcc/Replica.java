@@ -8,6 +8,7 @@ import io.varve.log.CommitLog;
 import io.varve.log.LogRecord;
 import io.varve.memtable.MemTables;
 import io.varve.model.Revision;
+import io.varve.mvcc.holds.RevisionHolds;
 import io.varve.mvcc.read.CommitTimes;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.StoreMeta;
@@ -34,45 +35,27 @@ public final class Replica {
   private final CommitPipeline commits;
   private final CommitApplier applier;
   private final SnapshotRegistry registry;
-  private final MetadataLog metadataLog;
   private final RevisionHolds holds;
   private final RetentionManager retention;
   private final MaintenanceCoordinator maintenance;
   private final CommitTimes times;
 
-  Replica(
-      MvccSettings settings,
-      StoreMeta meta,
-      CommitLog log,
-      ReentrantLock commitLock,
-      StoreStateMachine state,
-      Watermarks watermarks,
-      RevisionAllocator revisions,
-      MemTables memTables,
-      CommitPipeline commits,
-      CommitApplier applier,
-      SnapshotRegistry registry,
-      MetadataLog metadataLog,
-      RevisionHolds holds,
-      RetentionManager retention,
-      MaintenanceCoordinator maintenance,
-      CommitTimes times) {
-    this.settings = settings;
-    this.meta = meta;
-    this.log = log;
-    this.commitLock = commitLock;
-    this.state = state;
-    this.watermarks = watermarks;
-    this.revisions = revisions;
-    this.memTables = memTables;
-    this.commits = commits;
-    this.applier = applier;
-    this.registry = registry;
-    this.metadataLog = metadataLog;
-    this.holds = holds;
-    this.retention = retention;
-    this.maintenance = maintenance;
-    this.times = times;
+  Replica(StoreParts parts) {
+    this.settings = parts.settings;
+    this.meta = parts.meta;
+    this.log = parts.openedLog.log();
+    this.commitLock = parts.commitLock;
+    this.state = parts.state;
+    this.watermarks = parts.watermarks;
+    this.revisions = parts.revisions;
+    this.memTables = parts.memTables;
+    this.commits = parts.commits;
+    this.applier = parts.applier;
+    this.registry = parts.registry;
+    this.holds = parts.holds;
+    this.retention = parts.retention;
+    this.maintenance = parts.maintenance;
+    this.times = parts.times;
   }
 
   /** The newest revision that this store has applied. Thread-safe. */
@@ -125,9 +108,6 @@ public final class Replica {
   private void applyLogged(LogRecord logged) {
     watermarks.markDurable(logged.revision());
     applier.apply(logged);
-    if (logged instanceof LogRecord.PageTokenSecret) {
-      metadataLog.forgetSecret();
-    }
   }
 
   /**

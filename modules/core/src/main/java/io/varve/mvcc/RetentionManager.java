@@ -2,9 +2,9 @@ package io.varve.mvcc;
 
 import io.varve.clock.ClockGap;
 import io.varve.commit.MetadataChange;
+import io.varve.commit.MetadataLog;
 import io.varve.log.LogRecord;
 import io.varve.log.LogReplication;
-import io.varve.log.codec.RetentionCodec;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
@@ -16,14 +16,18 @@ import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.RetentionState;
 import io.varve.model.history.RetentionStatus;
-import io.varve.mvcc.gc.GarbageCollector;
-import io.varve.mvcc.gc.GcSafePoint;
-import io.varve.mvcc.gc.HistorySizeLimit;
-import io.varve.mvcc.gc.LogTrimPolicy;
-import io.varve.mvcc.gc.PruneProgress;
-import io.varve.mvcc.gc.PruneRequest;
-import io.varve.mvcc.gc.PruneRule;
+import io.varve.mvcc.holds.RevisionHolds;
+import io.varve.mvcc.prune.HistorySizeLimit;
+import io.varve.mvcc.prune.LogTrimPolicy;
+import io.varve.mvcc.prune.PruneProgress;
+import io.varve.mvcc.prune.PruneRequest;
+import io.varve.mvcc.prune.PruneRule;
+import io.varve.mvcc.prune.PruneSafePoint;
+import io.varve.mvcc.prune.Pruner;
+import io.varve.mvcc.prune.RetentionTable;
 import io.varve.mvcc.read.CommitTimes;
+import io.varve.mvcc.table.Recovery;
+import io.varve.mvcc.table.Table;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -40,23 +44,22 @@ import org.jspecify.annotations.Nullable;
  * Puts the retention settings in force, and turns the policy into the rules that flush and prune
  * apply. Thread-safe.
  */
-final class RetentionManager {
+final class RetentionManager implements Table {
   /*
    * A standalone store computes its cutoffs when it needs them. In a cluster only the leader does,
    * and logs them together with the policy, so that no store drops a version by its own settings,
-   * clock or disk. While a member cannot read that record, the leader logs one safe point for all
-   * keys instead, under the policy that was logged last.
+   * clock or disk.
    */
 
   /** How much recent log a requested prune keeps for watchers, unless keep-age is shorter. */
   private static final Duration LOG_AGE_ON_REQUEST = Duration.ofMinutes(5);
 
   private final MvccSettings settings;
-  private final LoggedRetention logged;
+  private final RetentionTable logged;
   private final MetadataLog metadataLog;
   private final RevisionHolds holds;
   private final CommitTimes times;
-  private final GcSafePoint safePoint;
+  private final PruneSafePoint safePoint;
   private final PruneProgress pruneProgress;
   private final InstantSource clock;
 
@@ -81,11 +84,11 @@ final class RetentionManager {
 
   RetentionManager(
       MvccSettings settings,
-      LoggedRetention logged,
+      RetentionTable logged,
       MetadataLog metadataLog,
       RevisionHolds holds,
       CommitTimes times,
-      GcSafePoint safePoint,
+      PruneSafePoint safePoint,
       PruneProgress pruneProgress,
       InstantSource clock) {
     this.settings = settings;
@@ -102,7 +105,11 @@ final class RetentionManager {
    * Allows versions to be pruned from now on. Nothing may be pruned until the log is replayed,
    * because a later record may add a hold or a longer retention rule.
    */
-  void start() {
+  @Override
+  public void recover(Recovery recovery) {
+    if (recovery.isWritable()) {
+      applySettings();
+    }
     ownCutoffs =
         values(
             pruneProgress.sizes(policy().byKey().withValues(_ -> 0L)),
@@ -145,18 +152,7 @@ final class RetentionManager {
   }
 
   private void log(RetentionState state) {
-    metadataLog.write(
-        new MetadataChange() {
-          @Override
-          public LogRecord at(long revision, long previous, long timeMs) {
-            return new LogRecord.RetentionStateChange(revision, previous, timeMs, state);
-          }
-
-          @Override
-          public int extraBytes() {
-            return RetentionCodec.encode(state).length;
-          }
-        });
+    logged.write(state, metadataLog);
   }
 
   /** The rules that a flush or prune applies now. */
@@ -280,7 +276,12 @@ final class RetentionManager {
                     state.safePoints().raise(range, upTo),
                     state.orders()));
           }
-          ordered.set(metadataLog.writeErasure(range, upTo));
+          ordered.set(
+              metadataLog.write(
+                  MetadataChange.withExtraBytes(
+                      Math.toIntExact(range.heapBytes()),
+                      (revision, previous, timeMs) ->
+                          new LogRecord.ErasureOrder(revision, previous, timeMs, range, upTo))));
         });
     return ordered.get();
   }
@@ -289,7 +290,7 @@ final class RetentionManager {
    * Decides which rules and orders a prune applies. {@code order} is the order of the request.
    * Called by one thread at a time.
    */
-  GarbageCollector.Work plan(PruneRequest request, @Nullable PruneOrder order, long flushed) {
+  Pruner.Work plan(PruneRequest request, @Nullable PruneOrder order, long flushed) {
     RetentionState state = logged.inForce();
     if (!settings.isReplica() && !request.dryRun()) {
       ownCutoffs = limited(state.policy(), cutoffs(state, state.policy().byKey()), flushed);
@@ -303,7 +304,7 @@ final class RetentionManager {
     if (request.log() == LogTrimPolicy.BY_SETTINGS) {
       scheduledRules = rules;
     }
-    return new GarbageCollector.Work(
+    return new Pruner.Work(
         state.policy(),
         rules,
         order == null ? ofCluster : List.of(order),

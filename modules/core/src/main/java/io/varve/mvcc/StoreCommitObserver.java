@@ -5,38 +5,22 @@ import io.varve.commit.CommitObserver;
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.mvcc.read.SnapshotManager;
-import io.varve.mvcc.schema.CoordinationTable;
-import io.varve.mvcc.schema.ExpiryTable;
-import io.varve.mvcc.schema.IdempotencyTable;
-import io.varve.mvcc.schema.MirroredRangeTable;
+import io.varve.mvcc.table.Table;
+import java.util.List;
 
 /** Updates the tables and caches that each ordered commit affects, and notifies the listener. */
 record StoreCommitObserver(
-    SnapshotManager snapshots,
-    IdempotencyTable idempotency,
-    MirroredRangeTable mirroredRanges,
-    ExpiryTable expiries,
-    CoordinationTable coordination,
-    LoggedRetention retention,
-    CommitClock commitClock,
-    MvccListener listener)
+    SnapshotManager snapshots, List<Table> tables, CommitClock commitClock, MvccListener listener)
     implements CommitObserver {
   @Override
-  public void ordered(Commit commit) {
-    snapshots.ordered(commit);
-    idempotency.add(commit);
-    mirroredRanges.apply(commit);
-    expiries.add(commit);
-    coordination.apply(commit);
-    retention.apply(commit);
-    commitClock.reached(commit.timeMs());
-  }
-
-  @Override
-  public void metadataChanged(LogRecord change) {
-    idempotency.add(change);
-    mirroredRanges.apply(change);
-    retention.apply(change);
+  public void ordered(LogRecord logged) {
+    if (logged instanceof Commit commit) {
+      snapshots.ordered(commit);
+      commitClock.reached(commit.timeMs());
+    }
+    for (int i = 0; i < tables.size(); i++) {
+      tables.get(i).apply(logged);
+    }
   }
 
   @Override

@@ -2,9 +2,9 @@ package io.varve.mvcc;
 
 import io.varve.commit.StoreStateMachine;
 import io.varve.model.api.StoreException;
-import io.varve.mvcc.gc.GarbageCompactor;
-import io.varve.mvcc.schema.ExpiryTable;
-import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.mvcc.expiry.ExpiryTable;
+import io.varve.mvcc.idempotency.IdempotencyTable;
+import io.varve.mvcc.prune.GarbageCompactor;
 import io.varve.storage.StorageService;
 
 /** Compacts the SST files of one open store. Thread-safe. */

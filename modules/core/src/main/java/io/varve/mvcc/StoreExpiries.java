@@ -3,12 +3,12 @@ package io.varve.mvcc;
 import io.varve.commit.StoreStateMachine;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
+import io.varve.mvcc.expiry.Expiry;
+import io.varve.mvcc.expiry.ExpiryTable;
+import io.varve.mvcc.idempotency.IdempotencyTable;
 import io.varve.mvcc.read.LatestVersionCheck;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.SnapshotManager;
-import io.varve.mvcc.schema.Expiry;
-import io.varve.mvcc.schema.ExpiryTable;
-import io.varve.mvcc.schema.IdempotencyTable;
 import java.util.List;
 import java.util.function.Predicate;
 

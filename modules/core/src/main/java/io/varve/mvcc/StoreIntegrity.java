@@ -38,7 +38,7 @@ public final class StoreIntegrity {
   StoreIntegrity(StoreParts parts) {
     this.state = parts.state;
     this.watermarks = parts.watermarks;
-    this.damage = parts.damage;
+    this.damage = parts.snapshots.damage();
     this.settings = parts.settings;
     this.storage = parts.storage;
     this.openedLog = parts.openedLog;

@@ -1,11 +1,15 @@
 package io.varve.mvcc;
 
+import io.varve.commit.MetadataChange;
+import io.varve.commit.MetadataLog;
 import io.varve.commit.StoreStateMachine;
 import io.varve.log.LogRecord;
+import io.varve.log.codec.MirroredRangeCodec;
 import io.varve.model.MirroredRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreId;
-import io.varve.mvcc.schema.MirroredRangeTable;
+import io.varve.mvcc.mirror.MirroredRangeTable;
+import io.varve.mvcc.schema.SecretTable;
 import io.varve.mvcc.schema.ServerFeatures;
 import io.varve.mvcc.schema.StoreMeta;
 import java.util.List;
@@ -19,6 +23,7 @@ public final class StoreMetadata {
   private final StoreStateMachine state;
   private final StoreMeta meta;
   private final MirroredRangeTable mirroredRanges;
+  private final SecretTable secrets;
   private final MetadataLog metadataLog;
   private final MaintenanceCoordinator maintenance;
 
@@ -26,6 +31,7 @@ public final class StoreMetadata {
     this.state = parts.state;
     this.meta = parts.meta;
     this.mirroredRanges = parts.mirroredRanges;
+    this.secrets = parts.secrets;
     this.metadataLog = parts.metadataLog;
     this.maintenance = parts.maintenance;
   }
@@ -48,17 +54,15 @@ public final class StoreMetadata {
    * secret yet, {@code ifNone} becomes the secret.
    */
   public byte[] secret(byte[] ifNone) {
-    byte[] secret = metadataLog.secret();
+    byte[] secret = secrets.get();
     return secret == null ? maintenance.betweenSteps(() -> createSecret(ifNone)) : secret;
   }
 
   private byte[] createSecret(byte[] ifNone) {
     state.requireNotClosed();
-    byte[] secret = metadataLog.secret();
+    byte[] secret = secrets.get();
     if (secret == null && state.isOpen()) {
-      metadataLog.write(
-          (revision, previous, timeMs) ->
-              new LogRecord.PageTokenSecret(revision, previous, timeMs, ifNone));
+      secrets.create(ifNone, metadataLog);
     }
     return secret == null ? ifNone : secret;
   }
@@ -79,6 +83,11 @@ public final class StoreMetadata {
    * @param resetMirror the mirror whose position is cleared in the same record, or null
    */
   public void writeMirroredRanges(List<MirroredRange> ranges, @Nullable String resetMirror) {
-    metadataLog.writeMirroredRanges(ranges, resetMirror);
+    var _ =
+        metadataLog.write(
+            MetadataChange.withExtraBytes(
+                MirroredRangeCodec.encode(ranges).length,
+                (revision, previous, timeMs) ->
+                    new LogRecord.MirrorsChange(revision, previous, timeMs, ranges, resetMirror)));
   }
 }

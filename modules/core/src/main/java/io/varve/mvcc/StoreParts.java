@@ -3,6 +3,7 @@ package io.varve.mvcc;
 import io.varve.commit.CommitClock;
 import io.varve.commit.CommitObserver;
 import io.varve.commit.CommitPipeline;
+import io.varve.commit.MetadataLog;
 import io.varve.commit.RevisionAllocator;
 import io.varve.commit.StoreStateMachine;
 import io.varve.commit.Watermarks;
@@ -18,35 +19,51 @@ import io.varve.model.api.StoreException;
 import io.varve.model.history.SafePoints;
 import io.varve.model.status.StorageStats;
 import io.varve.model.status.StoreStatus;
+import io.varve.mvcc.coordination.CoordinationTable;
+import io.varve.mvcc.erasure.ErasureTable;
+import io.varve.mvcc.expiry.ExpiryTable;
 import io.varve.mvcc.flush.CompactionPostponement;
 import io.varve.mvcc.flush.Flusher;
-import io.varve.mvcc.gc.GarbageCollector;
-import io.varve.mvcc.gc.GarbageCompactor;
-import io.varve.mvcc.gc.GcSafePoint;
-import io.varve.mvcc.gc.LogTrimmer;
-import io.varve.mvcc.gc.PruneProgress;
+import io.varve.mvcc.prune.Pruner;
+import io.varve.mvcc.prune.GarbageCompactor;
+import io.varve.mvcc.prune.PruneSafePoint;
+import io.varve.mvcc.prune.LogTrimmer;
+import io.varve.mvcc.prune.PruneProgress;
+import io.varve.mvcc.holds.HoldTable;
+import io.varve.mvcc.holds.RevisionHolds;
+import io.varve.mvcc.idempotency.IdempotencyTable;
 import io.varve.mvcc.index.ChangeIndex;
+import io.varve.mvcc.index.KeyCountTable;
+import io.varve.mvcc.mirror.MirroredRangeTable;
+import io.varve.mvcc.prune.FlushIndexer;
+import io.varve.mvcc.prune.GarbageCompactor;
+import io.varve.mvcc.prune.LogTrimmer;
+import io.varve.mvcc.prune.PruneProgress;
+import io.varve.mvcc.prune.PruneSafePoint;
+import io.varve.mvcc.prune.PruneStep;
+import io.varve.mvcc.prune.Pruner;
+import io.varve.mvcc.prune.RetentionTable;
+import io.varve.mvcc.prune.TableConversion;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.CommitTimes;
 import io.varve.mvcc.read.LogPins;
 import io.varve.mvcc.read.ReadCache;
+import io.varve.mvcc.read.RevisionLookup;
 import io.varve.mvcc.read.SnapshotManager;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.read.UnchangedKeysCheck;
 import io.varve.mvcc.recovery.OpenedLog;
 import io.varve.mvcc.recovery.ReopenState;
 import io.varve.mvcc.recovery.SyncedRevisionFile;
-import io.varve.mvcc.schema.CoordinationTable;
-import io.varve.mvcc.schema.ExpiryTable;
-import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.mvcc.schema.AuthorTable;
+import io.varve.mvcc.schema.ClockErrorTable;
 import io.varve.mvcc.schema.LostRevisionTable;
-import io.varve.mvcc.schema.MirroredRangeTable;
+import io.varve.mvcc.schema.SecretTable;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
 import io.varve.mvcc.schema.VersionTables;
-import io.varve.mvcc.schema.VersionedKeyCodec;
-import io.varve.storage.FirstCorruption;
+import io.varve.mvcc.table.Table;
 import io.varve.storage.ReadOnlyStorage;
 import io.varve.storage.StorageService;
 import java.time.Duration;
@@ -54,6 +71,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +82,6 @@ final class StoreParts {
   final ReentrantLock commitLock = new ReentrantLock();
   final StoreStateMachine state = new StoreStateMachine();
   final Watermarks watermarks = new Watermarks();
-  final FirstCorruption damage = new FirstCorruption();
 
   final StoreId storeId;
   final MvccSettings settings;
@@ -82,9 +99,15 @@ final class StoreParts {
   final ExpiryTable expiries;
   final CoordinationTable coordination;
   final LostRevisionTable lost;
+  final ErasureTable erasures;
+  final SecretTable secrets;
+
+  /** The tables that a start recovers, in order. */
+  final List<Table> recovered;
 
   final MemTables memTables;
   final SnapshotRegistry registry;
+  final RevisionLookup lookup;
   final SnapshotManager snapshots;
   final CommitReader commitReader;
 
@@ -96,12 +119,12 @@ final class StoreParts {
   final CommitApplier applier;
 
   final RetentionManager retention;
-  private final CommitTimes times;
+  final CommitTimes times;
   final GarbageCompactor garbage;
 
   final MaintenanceCoordinator maintenance;
 
-  final LoggedRetention logged;
+  final RetentionTable logged;
 
   /** Wires a store, which is not usable before {@link #recover}. */
   StoreParts(
@@ -125,16 +148,36 @@ final class StoreParts {
     CommitClock commitClock = new CommitClock();
     meta = new StoreMeta(storage);
     format = new StoreFormat(meta);
+    lost = new LostRevisionTable(storage, clock);
     idempotency =
         new IdempotencyTable(
             storage,
             clock,
             settings.isReplica() ? commitClock : clock,
-            settings.idempotencyLimits());
-    mirroredRanges = new MirroredRangeTable(meta);
+            settings.idempotencyLimits(),
+            lost::ranges);
+    mirroredRanges = new MirroredRangeTable(storage);
     expiries = new ExpiryTable(storage, clock);
     coordination = new CoordinationTable(storage);
-    lost = new LostRevisionTable(storage, clock);
+    erasures = new ErasureTable(storage);
+    secrets = new SecretTable(storage);
+    logged = new RetentionTable(storage, watermarks);
+    var flushedHolds = new HoldTable(storage);
+    // A loss is recorded before any table builds on the revisions that follow it.
+    List<Table> sideTables =
+        List.of(
+            lost,
+            new TimeIndex(storage),
+            new AuthorTable(storage),
+            new KeyCountTable(storage),
+            idempotency,
+            mirroredRanges,
+            expiries,
+            coordination,
+            flushedHolds,
+            erasures,
+            secrets,
+            logged);
 
     // Flushed memtables are retained for conflict checks, as many bytes as may wait for a flush.
     memTables = new MemTables(commitLock, settings.memTableLimits().maxBytes());
@@ -146,33 +189,14 @@ final class StoreParts {
     ReadCache cache = new ReadCache(settings.cacheMaxBytes());
     LogPins pins = new LogPins(clock);
     tables = new VersionTables(storage);
+    lookup = new RevisionLookup(watermarks, lost, times, new ClockErrorTable(storage), clock);
     snapshots =
         new SnapshotManager(
-            tables,
-            memTables,
-            cache,
-            registry,
-            watermarks,
-            revisions,
-            state,
-            lost,
-            times,
-            damage,
-            clock);
+            tables, memTables, cache, registry, watermarks, revisions, state, lookup);
     commitReader =
         new CommitReader(memTables, commitLog, events::damagedUpTo, watermarks, snapshots, pins);
 
-    logged = new LoggedRetention(meta.retention(), VersionedKeyCodec.flushed(storage), watermarks);
-    CommitObserver observer =
-        new StoreCommitObserver(
-            snapshots,
-            idempotency,
-            mirroredRanges,
-            expiries,
-            coordination,
-            logged,
-            commitClock,
-            listener);
+    CommitObserver observer = new StoreCommitObserver(snapshots, sideTables, commitClock, listener);
     commits =
         new CommitPipeline(
             commitLock,
@@ -184,11 +208,10 @@ final class StoreParts {
             state,
             observer);
     logSync = new LogSyncer(commitLog, syncedFile, watermarks, state, commits);
-    metadataLog =
-        new MetadataLog(memTables, meta, commits, observer, logSync, settings.isReplica());
+    metadataLog = new MetadataLog(commits, logSync::sync, settings.isReplica());
     holds =
         new RevisionHolds(
-            storage,
+            flushedHolds,
             metadataLog,
             registry,
             snapshots::register,
@@ -198,11 +221,13 @@ final class StoreParts {
             settings.holds());
     applier = new CommitApplier(commitLock, memTables, observer, holds, watermarks);
 
-    GcSafePoint safePoint = new GcSafePoint(meta, registry);
+    PruneSafePoint safePoint = new PruneSafePoint(storage, registry);
     PruneProgress pruneProgress = new PruneProgress(storage);
     retention =
         new RetentionManager(
             settings, logged, metadataLog, holds, times, safePoint, pruneProgress, clock);
+    // These two may log changes, and nothing is pruned before the last has recovered.
+    recovered = Stream.concat(sideTables.stream(), Stream.of(holds, retention)).toList();
     var changes = new ChangeIndex(storage);
     garbage =
         new GarbageCompactor(
@@ -215,40 +240,31 @@ final class StoreParts {
             memTables,
             safePoint,
             cache,
-            expiries,
-            idempotency,
-            coordination,
-            pruneProgress,
-            changes,
+            sideTables,
+            new FlushIndexer.Factory(storage, changes, pruneProgress),
             garbage,
             retention::rules);
-    GarbageCollector collector =
-        new GarbageCollector(
+    var step =
+        new PruneStep(
             storage,
-            memTables,
             safePoint,
-            pruneProgress,
-            changes,
             expiries,
-            lost,
             garbage,
-            new LogTrimmer(
-                commitLog,
-                settings.log(),
-                pins,
-                holds::lowestFrom,
-                storeId,
-                settings.logs().backup()),
             flusher::flushed,
-            settings.memTableLimits().flushBytes(),
+            settings.memTableLimits().flushBytes() / 2,
+            key -> memTables.view().hasVersion(key),
             settings.temporaryKeys());
+    var trimmer =
+        new LogTrimmer(
+            commitLog, settings.log(), pins, holds::lowestFrom, storeId, settings.logs().backup());
+    var collector =
+        new Pruner(step, memTables, pruneProgress, changes, trimmer, lost, sideTables);
     maintenance =
         new MaintenanceCoordinator(
             flusher,
             collector,
             retention,
             state,
-            watermarks,
             commitLog,
             logSync,
             commits,
@@ -295,31 +311,12 @@ final class StoreParts {
             state,
             maintenance,
             settings.memTableLimits());
-    StoreRecovery recovery =
-        new StoreRecovery(
-            openedLog.plan(),
-            maintenance.flushed(),
-            replay,
-            storage,
-            openedLog.log(),
-            syncedFile,
-            settings,
-            clock,
-            state,
-            watermarks,
-            revisions,
-            memTables,
-            registry,
-            lost,
-            holds,
-            retention,
-            expiries,
-            idempotency);
+    StoreRecovery recovery = new StoreRecovery(this, replay);
     if (unwritable == null) {
       recovery.recover();
       if (state.isLive()) {
         // The clocks of a cluster's nodes may differ by ten seconds.
-        snapshots.checkClock(
+        lookup.checkClock(
             openedLog.log().bounds().lastTimeMs(),
             Duration.ofSeconds(settings.isReplica() ? 10 : 1));
       }
@@ -343,23 +340,7 @@ final class StoreParts {
       throw new IllegalStateException(
           "The store is standalone; only the store of a cluster node has a replica.");
     }
-    return new Replica(
-        settings,
-        meta,
-        openedLog.log(),
-        commitLock,
-        state,
-        watermarks,
-        revisions,
-        memTables,
-        commits,
-        applier,
-        registry,
-        metadataLog,
-        holds,
-        retention,
-        maintenance,
-        times);
+    return new Replica(this);
   }
 
   StoreStatus status(StorageStats engine) {

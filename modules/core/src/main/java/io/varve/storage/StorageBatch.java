@@ -53,6 +53,13 @@ public final class StorageBatch {
     return bytes;
   }
 
+  /** Writes this batch, unless it is empty. */
+  public void writeTo(StorageService storage) {
+    if (!isEmpty()) {
+      storage.write(this);
+    }
+  }
+
   public boolean isEmpty() {
     return mutations.isEmpty();
   }

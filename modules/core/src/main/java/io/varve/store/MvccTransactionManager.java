@@ -12,7 +12,7 @@ import io.varve.model.history.Attribution;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
 import io.varve.model.history.LogPage;
-import io.varve.mvcc.Tags;
+import io.varve.mvcc.holds.Tags;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.mvcc.read.Timeline;

@@ -13,7 +13,7 @@ import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
 import io.varve.model.history.LogPage;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.Tags;
+import io.varve.mvcc.holds.Tags;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.SnapshotDiff;

@@ -6,7 +6,7 @@ import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.TransactionErrors;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.mvcc.idempotency.IdempotencyTable;
 import io.varve.txn.append.GeneratedKeys;
 import java.time.Duration;
 import java.util.List;

@@ -16,7 +16,7 @@ import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.flush.FlushResult;
-import io.varve.mvcc.gc.PruneResult;
+import io.varve.mvcc.prune.PruneResult;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.store.StoreManager;
 import io.varve.store.TestSessions;

@@ -1,5 +1,6 @@
 package io.varve.migration;
 
+import io.varve.mvcc.table.MetaRow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +17,7 @@ import io.varve.model.api.ErrorCode;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.RetentionState;
 import io.varve.model.history.SafePoints;
-import io.varve.mvcc.schema.MirroredRangeTable;
+import io.varve.mvcc.mirror.MirroredRangeTable;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
@@ -137,7 +138,7 @@ final class OlderRowsTest {
     write();
     try (var engine = RocksDbStorageService.open(database());
         SstIngestion history = engine.ingest(ColumnFamily.VERSIONS)) {
-      history.put(StoreMeta.ascii("\0\0flushed"), StoreMeta.longs(2));
+      history.put(StoreMeta.ascii("\0\0flushed"), MetaRow.longs(2));
       history.put(
           VersionedKeyCodec.encode(Key.of("live"), 2), VersionValueCodec.encode(Value.of("v")));
       history.commit();
@@ -198,7 +199,7 @@ final class OlderRowsTest {
   private static byte[] expiry(long revision, String key) {
     return ByteBuffer.allocate(23 + key.length())
         .put(StoreMeta.ascii("expiry/"))
-        .put(StoreMeta.longs(1_000, revision))
+        .put(MetaRow.longs(1_000, revision))
         .put(StoreMeta.ascii(key))
         .array();
   }

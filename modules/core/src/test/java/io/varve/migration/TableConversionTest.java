@@ -1,5 +1,6 @@
 package io.varve.migration;
 
+import io.varve.mvcc.table.MetaRow;
 import static io.varve.migration.KilledMigration.row;
 import static io.varve.migration.KilledMigration.rows;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -216,7 +217,7 @@ final class TableConversionTest {
   }
 
   private void createStore() {
-    history.put(StoreMeta.ascii("\0\0flushed"), StoreMeta.longs(FLUSHED));
+    history.put(StoreMeta.ascii("\0\0flushed"), MetaRow.longs(FLUSHED));
     try (var engine = RocksDbStorageService.open(database())) {
       engine.write(OlderStore.put("format", ByteBuffer.allocate(4).putInt(7).array()));
       engine.write(OlderStore.put("store-id", StoreMeta.ascii("0000000000000001")));

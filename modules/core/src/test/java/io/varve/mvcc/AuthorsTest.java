@@ -16,6 +16,7 @@ import io.varve.model.history.Attribution;
 import io.varve.model.history.HistoryEntry;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.schema.AuthorTable;
+import io.varve.mvcc.table.Sweep;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import java.nio.ByteBuffer;
@@ -139,15 +140,16 @@ final class AuthorsTest extends CrashFixture {
     long end = expected.lastKey() + 1;
     assertFinds(expected, end);
 
-    int steps = 0;
-    for (long next = 100; next < 1_400; steps++) {
-      next = table().sweep(next, 1_400, revision -> revision % 7 == 0, 1);
+    int steps = 1;
+    var sweep = new Sweep(100, 1_400, (_, revision) -> revision % 7 == 0, (_, _) -> false, 1);
+    for (long next = table().sweep(sweep, 0); next != 0; steps++) {
+      next = table().sweep(sweep, next);
     }
 
     assertThat(steps).as("steps of one row").isGreaterThan(2);
     expected.subMap(100L, 1_400L).keySet().removeIf(revision -> revision % 7 != 0);
     assertFinds(expected, end);
-    assertThat(table().sweep(0, end, _ -> false, 100)).isEqualTo(end);
+    assertThat(table().sweep(new Sweep(0, end, (_, _) -> false, (_, _) -> true, 100), 0)).isZero();
     assertThat(hasRows()).isFalse();
   }
 

@@ -21,12 +21,12 @@ import io.varve.model.history.ChangePage;
 import io.varve.model.history.CommitRecord.KeyWrite;
 import io.varve.model.history.LogPage;
 import io.varve.model.history.RetentionPolicy;
-import io.varve.mvcc.gc.PruneRequest;
 import io.varve.mvcc.index.IndexReader;
+import io.varve.mvcc.prune.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.TableComparison;
-import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TableState;
+import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.StorageBatch;
@@ -359,11 +359,10 @@ final class ChangeIndexTest extends CrashFixture {
     assertThat(storage().get(ColumnFamily.META, chunk))
         .asHexString()
         .isEqualTo("0002613000" + "01013100");
-    assertThat(storage().get(ColumnFamily.META, StoreMeta.ascii("change-index")))
+    assertThat(storage().get(ColumnFamily.META, new MetaRow("change-index").key()))
         .asHexString()
         .isEqualTo("0000010100020001");
-    assertThat(
-            storage().get(ColumnFamily.META, StoreMeta.numbered(StoreMeta.ascii("key-count/"), 1)))
+    assertThat(storage().get(ColumnFamily.META, new MetaRow("key-count/").key(1)))
         .asHexString()
         .isEqualTo("00010102" + "00");
 
@@ -413,7 +412,7 @@ final class ChangeIndexTest extends CrashFixture {
   /** Returns the key and the value of each row. */
   private List<String> rows(String prefix) {
     List<String> found = new ArrayList<>();
-    try (StorageIterator rows = storage().iterate(ColumnFamily.META, StoreMeta.ascii(prefix))) {
+    try (StorageIterator rows = storage().iterate(ColumnFamily.META, new MetaRow(prefix).key())) {
       for (rows.seekToFirst(); rows.valid(); rows.next()) {
         found.add(
             new String(rows.key(), StandardCharsets.ISO_8859_1)
@@ -425,7 +424,8 @@ final class ChangeIndexTest extends CrashFixture {
 
   /** Leaves the index behind the versions, as a flush by version 0.4.0 does. */
   private void forgetIndex() {
-    storage().write(new StorageBatch().delete(ColumnFamily.META, StoreMeta.ascii("change-index")));
+    storage()
+        .write(new StorageBatch().delete(ColumnFamily.META, new MetaRow("change-index").key()));
     restart();
   }
 

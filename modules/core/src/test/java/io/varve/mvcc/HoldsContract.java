@@ -26,18 +26,17 @@ import io.varve.model.history.HoldLimits;
 import io.varve.model.history.Retention;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.flush.FlushResult;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.prune.PruneRequest;
+import io.varve.mvcc.prune.RetentionTable;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.ReopenState;
 import io.varve.mvcc.recovery.SyncedRevisionFile;
-import io.varve.mvcc.schema.HoldCodec;
-import io.varve.mvcc.schema.StoreMeta;
-import io.varve.storage.ColumnFamily;
+import io.varve.mvcc.schema.SecretTable;
+import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageBatch;
-import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -718,12 +717,11 @@ abstract class HoldsContract extends CrashFixture {
     reopenAfterCrash(milder);
     model.checkNewest(store()); // the log knows the rule
 
-    StoreMeta rows = new StoreMeta(storage());
-    assertThat(rows.secret()).isNull();
-    assertThat(rows.retention().policy().defaultRetention()).isEqualTo(KEEP_ONE);
+    assertThat(new SecretTable(storage()).get()).isNull();
+    assertThat(RetentionTable.read(storage()).policy().defaultRetention()).isEqualTo(KEEP_ONE);
     store().flush();
-    assertThat(rows.secret()).isEqualTo(secret);
-    assertThat(rows.retention().policy()).isEqualTo(milder.retention());
+    assertThat(new SecretTable(storage()).get()).isEqualTo(secret);
+    assertThat(RetentionTable.read(storage()).policy()).isEqualTo(milder.retention());
     reopenAfterCrash(milder);
     model.checkNewest(store());
     assertThat(store().metadata().secret(new byte[] {9})).isEqualTo(secret);
@@ -827,12 +825,6 @@ abstract class HoldsContract extends CrashFixture {
   }
 
   private int holdRows() {
-    int count = 0;
-    try (StorageIterator rows = storage().iterate(ColumnFamily.META)) {
-      for (rows.seek(HoldCodec.PREFIX); StoreMeta.hasPrefix(rows, HoldCodec.PREFIX); rows.next()) {
-        count++;
-      }
-    }
-    return count;
+    return new MetaRow("hold/").list(storage(), (key, _) -> key).size();
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.mvcc;
 
+import io.varve.mvcc.holds.RevisionHolds;
 import io.varve.storage.rocksdb.NoLeaks;
 import org.junit.jupiter.api.extension.ExtendWith;
 

@@ -24,11 +24,11 @@ import io.varve.model.capacity.TableUsage;
 import io.varve.model.history.Retention;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.flush.FlushResult;
-import io.varve.mvcc.gc.PruneRequest;
-import io.varve.mvcc.gc.PruneResult;
+import io.varve.mvcc.idempotency.IdempotencyLimits;
+import io.varve.mvcc.idempotency.IdempotencyTable;
+import io.varve.mvcc.prune.PruneRequest;
+import io.varve.mvcc.prune.PruneResult;
 import io.varve.mvcc.recovery.SyncedRevisionFile;
-import io.varve.mvcc.schema.IdempotencyLimits;
-import io.varve.mvcc.schema.IdempotencyTable;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.FailingStorageService;
 import io.varve.storage.StorageBatch;
@@ -417,7 +417,8 @@ abstract class IdempotencyTableContract extends CrashFixture {
 
     InstantSource setBack = InstantSource.fixed(Instant.ofEpochMilli(START));
     var restarted =
-        new IdempotencyTable(store().storage(), setBack, setBack, IdempotencyLimits.DEFAULTS);
+        new IdempotencyTable(
+            store().storage(), setBack, setBack, IdempotencyLimits.DEFAULTS, List::of);
 
     assertThat(restarted.timeMs()).isEqualTo(START + SECOND.toMillis());
   }

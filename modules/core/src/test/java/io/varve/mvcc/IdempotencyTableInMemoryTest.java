@@ -1,6 +1,6 @@
 package io.varve.mvcc;
 
-import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.mvcc.idempotency.IdempotencyTable;
 import io.varve.storage.InMemoryStorageService;
 
 /** Tests for {@link IdempotencyTable} over {@link InMemoryStorageService}. */

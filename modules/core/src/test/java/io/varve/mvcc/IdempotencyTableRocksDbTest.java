@@ -1,6 +1,6 @@
 package io.varve.mvcc;
 
-import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.mvcc.idempotency.IdempotencyTable;
 import io.varve.storage.rocksdb.NoLeaks;
 import org.junit.jupiter.api.extension.ExtendWith;
 

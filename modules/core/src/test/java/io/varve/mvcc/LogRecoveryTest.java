@@ -20,7 +20,7 @@ import io.varve.model.api.StoreException;
 import io.varve.model.history.Retention;
 import io.varve.model.status.LostRevisions;
 import io.varve.model.status.StoreState;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.prune.PruneRequest;
 import io.varve.mvcc.recovery.LogOpener;
 import io.varve.mvcc.recovery.ReopenState;
 import io.varve.mvcc.recovery.SyncedRevisionFile;

@@ -13,7 +13,7 @@ import io.varve.model.StoreId;
 import io.varve.model.api.Durability;
 import io.varve.model.history.HistoryEntry;
 import io.varve.model.history.Retention;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.prune.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;

@@ -14,7 +14,7 @@ import io.varve.model.api.Durability;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.history.HistoryEntry;
 import io.varve.model.history.Retention;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.prune.PruneRequest;
 import io.varve.mvcc.read.CommitTimes;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.storage.InMemoryStorageService;

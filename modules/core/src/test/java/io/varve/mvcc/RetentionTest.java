@@ -27,12 +27,14 @@ import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.RetentionStatus;
 import io.varve.model.history.TagName;
 import io.varve.model.history.TemporaryKeys;
-import io.varve.mvcc.gc.PruneRequest;
-import io.varve.mvcc.gc.PruneResult;
+import io.varve.mvcc.holds.Tags;
+import io.varve.mvcc.prune.PruneRequest;
+import io.varve.mvcc.prune.PruneResult;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.schema.AuthorTable;
-import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.table.MetaRow;
+import io.varve.mvcc.table.Recovery;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageBatch;
@@ -274,7 +276,7 @@ final class RetentionTest {
     overwrite("config/b", 2);
     pruneAfter(MINUTE);
 
-    store().holds().releaseInvalid(store().visible().value(), store().retention().safePoints());
+    store().holds().recover(new Recovery(store().visible().value(), null, true, true, false));
 
     assertThat(
             KeyRanges.of(CONFIG).minus(store().tags().find(RELEASE, CONFIG).exactKeys()).ranges())
@@ -497,7 +499,7 @@ final class RetentionTest {
     clock.advance(Duration.ofMinutes(5));
     assertThat(store().prune(PruneRequest.scheduled(Duration.ZERO)).complete()).isFalse();
     try (StorageIterator rows = store().storage().iterate(ColumnFamily.META)) {
-      rows.seek(StoreMeta.ascii("prune/"));
+      rows.seek(new MetaRow("prune/").key());
       storage().write(new StorageBatch().put(ColumnFamily.META, rows.key(), new byte[1]));
     }
 
@@ -872,10 +874,10 @@ final class RetentionTest {
   }
 
   private int rows(String table) {
-    byte[] prefix = StoreMeta.ascii(table);
+    byte[] prefix = new MetaRow(table).key();
     int count = 0;
-    try (StorageIterator rows = store().storage().iterate(ColumnFamily.META)) {
-      for (rows.seek(prefix); StoreMeta.hasPrefix(rows, prefix); rows.next()) {
+    try (StorageIterator rows = store().storage().iterate(ColumnFamily.META, prefix)) {
+      for (rows.seek(prefix); rows.valid(); rows.next()) {
         count++;
       }
     }

@@ -18,10 +18,10 @@ import io.varve.model.api.Durability;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.history.HistoryEntry;
 import io.varve.model.history.Retention;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.expiry.Expiry;
+import io.varve.mvcc.prune.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
-import io.varve.mvcc.schema.Expiry;
-import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageIterator;
 import java.time.Duration;
@@ -178,10 +178,10 @@ final class SideTablesTest extends CrashFixture {
   }
 
   private int rows(String table) {
-    byte[] prefix = StoreMeta.ascii(table);
+    byte[] prefix = new MetaRow(table).key();
     int count = 0;
-    try (StorageIterator rows = storage().iterate(ColumnFamily.META)) {
-      for (rows.seek(prefix); StoreMeta.hasPrefix(rows, prefix); rows.next()) {
+    try (StorageIterator rows = storage().iterate(ColumnFamily.META, prefix)) {
+      for (rows.seek(prefix); rows.valid(); rows.next()) {
         count++;
       }
     }

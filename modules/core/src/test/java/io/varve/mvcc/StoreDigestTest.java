@@ -15,7 +15,7 @@ import io.varve.model.api.Durability;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.model.history.Retention;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.prune.PruneRequest;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.mvcc.schema.CurrentRow;
 import io.varve.storage.ColumnFamily;

@@ -19,14 +19,17 @@ import io.varve.model.api.Durability;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.model.history.RetentionPolicy;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.prune.PruneRequest;
 import io.varve.mvcc.read.KeyCounter;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.TableComparison;
 import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.schema.OlderStores;
+import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
@@ -357,7 +360,7 @@ final class TwoTablesTest extends CrashFixture {
     assertThat(storage().get(ColumnFamily.CURRENT, hex.parseHex("6b610000ffffffffffffffff")))
         .asHexString()
         .isEqualTo("0000000000000001" + "00000000" + "0078");
-    assertThat(storage().get(ColumnFamily.CURRENT, StoreMeta.ascii("state")))
+    assertThat(storage().get(ColumnFamily.CURRENT, new MetaRow("state").key()))
         .asHexString()
         .isEqualTo("0000000000000001".repeat(2));
   }

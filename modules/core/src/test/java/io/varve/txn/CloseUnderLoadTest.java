@@ -9,7 +9,7 @@ import io.varve.model.Value;
 import io.varve.model.api.Durability;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.prune.PruneRequest;
 import io.varve.storage.rocksdb.NoLeaks;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionOptions;

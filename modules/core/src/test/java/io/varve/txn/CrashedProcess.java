@@ -4,7 +4,7 @@ import io.varve.model.Key;
 import io.varve.model.Value;
 import io.varve.model.api.Durability;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.prune.PruneRequest;
 import io.varve.txn.options.TransactionOptions;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;

@@ -19,7 +19,7 @@ import io.varve.model.Value;
 import io.varve.model.api.Durability;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
-import io.varve.mvcc.schema.IdempotencyLimits;
+import io.varve.mvcc.idempotency.IdempotencyLimits;
 import io.varve.storage.InMemoryStorageService;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -21,7 +21,7 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.RestorePreparer;
-import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;
 import java.nio.file.Path;
@@ -115,7 +115,8 @@ final class MirrorStorageTest {
 
     @Nullable String metaRow(String name) {
       byte[] row =
-          InMemoryStorageService.over(engine.copy()).get(ColumnFamily.META, StoreMeta.ascii(name));
+          InMemoryStorageService.over(engine.copy())
+              .get(ColumnFamily.META, new MetaRow(name).key());
       return row == null ? null : HexFormat.of().formatHex(row);
     }
 

@@ -14,7 +14,7 @@ import io.varve.model.history.Hold;
 import io.varve.model.history.Retention;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.prune.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.storage.rocksdb.RocksDbSettings;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.model.Key;
 import io.varve.model.api.Durability;
 import io.varve.model.history.Retention;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.prune.PruneRequest;
 import io.varve.storage.rocksdb.NoLeaks;
 import io.varve.txn.simulation.SimulationClock;
 import java.nio.file.Path;

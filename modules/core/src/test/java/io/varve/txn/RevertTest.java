@@ -20,7 +20,7 @@ import io.varve.model.history.Difference;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RevertSummary;
 import io.varve.mvcc.ManualClock;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.prune.PruneRequest;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.Timeline;
 import io.varve.storage.CountingStorage;

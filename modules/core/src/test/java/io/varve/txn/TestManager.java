@@ -14,7 +14,7 @@ import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.MvccStoreFactory;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.prune.PruneRequest;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.txn.event.TransactionListener;
 import io.varve.txn.options.Isolation;

@@ -3,7 +3,7 @@ package io.varve.web.data.write;
 import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.capacity.IdempotencyAccount;
-import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.mvcc.idempotency.IdempotencyTable;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -7,7 +7,7 @@ import io.varve.model.TransactionErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.model.history.Attribution;
-import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.mvcc.idempotency.IdempotencyTable;
 import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
 import io.varve.store.MvccTransactionManager;

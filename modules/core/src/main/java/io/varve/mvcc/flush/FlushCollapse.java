@@ -9,9 +9,9 @@ import io.varve.model.Value;
 import io.varve.model.history.RangeMap;
 import io.varve.model.history.RangeSummary;
 import io.varve.model.history.SafePoints;
-import io.varve.mvcc.gc.GcSafePoint;
-import io.varve.mvcc.gc.PruneRule;
-import io.varve.mvcc.gc.RetentionFilter;
+import io.varve.mvcc.prune.PruneRule;
+import io.varve.mvcc.prune.PruneSafePoint;
+import io.varve.mvcc.prune.RetentionFilter;
 import io.varve.mvcc.read.HeldRevisions;
 import java.util.List;
 import java.util.function.Consumer;
@@ -33,7 +33,7 @@ record FlushCollapse(RangeMap<PruneRule> rules, Function<Key, long[]> snapshots)
   static @Nullable FlushCollapse plan(
       ImmutableMemTables immutable,
       RangeMap<PruneRule> rules,
-      GcSafePoint safePoint,
+      PruneSafePoint safePoint,
       HeldRevisions heldBefore) {
     if (rules
         .valuesIn(KeyRange.ALL)

@@ -1,16 +1,15 @@
 package io.varve.mvcc.flush;
 
 import io.varve.log.codec.VersionValueCodec;
-import io.varve.memtable.ImmutableMemTables;
 import io.varve.model.Key;
-import io.varve.mvcc.gc.GarbageCompactor;
-import io.varve.mvcc.gc.GcSafePoint;
+import io.varve.mvcc.prune.GarbageCompactor;
+import io.varve.mvcc.prune.PruneSafePoint;
 import io.varve.mvcc.read.ReadCache;
-import io.varve.mvcc.schema.CoordinationTable;
 import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.TableState;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.mvcc.table.Flush;
 import io.varve.storage.SortedRowWriter;
 import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageService;
@@ -33,7 +32,7 @@ final class FlushIngestion {
   private final @Nullable ReadCache cache;
   private final TableState before;
   private final GarbageCompactor garbage;
-  private final ImmutableMemTables immutable;
+  private final Flush flush;
 
   private final List<Writer> writers = new ArrayList<>();
   private final long markerBytes;
@@ -49,15 +48,15 @@ final class FlushIngestion {
       VersionTables tables,
       SstIngestion history,
       SstIngestion current,
-      ImmutableMemTables immutable,
+      Flush flush,
       GarbageCompactor garbage,
       @Nullable ReadCache cache,
-      @Nullable GcSafePoint safePoint) {
+      @Nullable PruneSafePoint safePoint) {
     this.tables = tables;
     this.storage = tables.storage();
     this.history = history;
     this.current = current;
-    this.immutable = immutable;
+    this.flush = flush;
     this.garbage = garbage;
     this.cache = cache;
     this.before = tables.reload();
@@ -65,7 +64,7 @@ final class FlushIngestion {
       safePoint.addTo(history);
     }
     long start = history.bytes();
-    PreparedVersions.announce(storage, history, immutable.lastRevision());
+    PreparedVersions.announce(storage, history, flush.memTables().lastRevision());
     markerBytes = history.bytes() - start;
   }
 
@@ -90,8 +89,8 @@ final class FlushIngestion {
     }
     long keys = before.keys() + writers.stream().mapToLong(writer -> writer.addedKeys).sum();
     long freedBytes =
-        CoordinationTable.addFlushed(storage, immutable, writers.getLast().currentRows);
-    var after = new TableState(immutable.lastRevision(), keys);
+        flush.writeCurrentRows(writers.getLast().currentRows);
+    var after = new TableState(flush.memTables().lastRevision(), keys);
     after.addTo(writers.getLast().currentRows);
     tables.commit(current, after);
     writers.forEach(Writer::reportGarbage);

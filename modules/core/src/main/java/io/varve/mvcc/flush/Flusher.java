@@ -1,6 +1,5 @@
 package io.varve.mvcc.flush;
 
-import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.log.codec.VersionValueCodec;
 import io.varve.memtable.ImmutableMemTables;
@@ -11,36 +10,32 @@ import io.varve.memtable.VersionNode;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.history.RangeMap;
-import io.varve.mvcc.gc.FlushIndexer;
-import io.varve.mvcc.gc.GarbageCompactor;
-import io.varve.mvcc.gc.GcSafePoint;
-import io.varve.mvcc.gc.PruneProgress;
-import io.varve.mvcc.gc.PruneRule;
-import io.varve.mvcc.index.ChangeIndex;
-import io.varve.mvcc.index.KeyCountTable;
+import io.varve.mvcc.prune.FlushIndexer;
+import io.varve.mvcc.prune.GarbageCompactor;
+import io.varve.mvcc.prune.PruneRule;
+import io.varve.mvcc.prune.PruneSafePoint;
 import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.read.ReadCache;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.AuthorTable;
-import io.varve.mvcc.schema.CoordinationTable;
-import io.varve.mvcc.schema.Expiry;
-import io.varve.mvcc.schema.ExpiryTable;
-import io.varve.mvcc.schema.IdempotencyTable;
-import io.varve.mvcc.schema.MirroredRangeTable;
+import io.varve.mvcc.coordination.CoordinationTable;
+import io.varve.mvcc.expiry.Expiry;
+import io.varve.mvcc.expiry.ExpiryTable;
+import io.varve.mvcc.idempotency.IdempotencyTable;
+import io.varve.mvcc.mirror.MirroredRangeTable;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.mvcc.table.Flush;
+import io.varve.mvcc.table.Table;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedRowWriter;
 import io.varve.storage.SstIngestion;
-import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 public final class Flusher {
   /*
    * The order of the steps matters. The log was synced before: ingested files are durable at once
-   * and must not outrun it. Then one synced batch writes the time index, the idempotency records, the
-   * expiries, and the changes of state. Then comes the change index. Last come the history
+   * and must not outrun it. Then one synced batch writes the rows of
+   * the tables in `meta`. Then comes the change index. Last come the history
    * and then the current table, whose ingestion has the flushed revision.
    * A crash in between leaves the flushed revision where it
    * was, and the next start replays the log from there: every step can be done twice.
@@ -66,14 +61,11 @@ public final class Flusher {
   private final MemTables memTables;
   private final SnapshotRegistry registry;
   private final ReadCache cache;
-  private final ExpiryTable expiries;
-  private final IdempotencyTable idempotency;
-  private final CoordinationTable coordination;
-  private final PruneProgress pruneProgress;
-  private final ChangeIndex changeIndex;
+  private final List<Table> others;
+  private final FlushIndexer.Factory indexers;
   private final GarbageCompactor garbage;
   private final Supplier<RangeMap<PruneRule>> retention;
-  private final GcSafePoint safePoint;
+  private final PruneSafePoint safePoint;
 
   /** Written by the maintenance thread, and read by any thread. */
   private volatile long flushed;
@@ -84,16 +76,14 @@ public final class Flusher {
   /** Kept until a flush succeeds, so that all attempts together take half of the free space. */
   private @Nullable ValueRelocation relocation;
 
+  /** Creates the flusher. {@code others} are the tables beside those of the versions, in order. */
   public Flusher(
       VersionTables tables,
       MemTables memTables,
-      GcSafePoint safePoint,
+      PruneSafePoint safePoint,
       ReadCache cache,
-      ExpiryTable expiries,
-      IdempotencyTable idempotency,
-      CoordinationTable coordination,
-      PruneProgress pruneProgress,
-      ChangeIndex changeIndex,
+      List<Table> others,
+      FlushIndexer.Factory indexers,
       GarbageCompactor garbage,
       Supplier<RangeMap<PruneRule>> retention) {
     this.tables = tables;
@@ -101,11 +91,8 @@ public final class Flusher {
     this.memTables = memTables;
     this.registry = safePoint.snapshots();
     this.cache = cache;
-    this.expiries = expiries;
-    this.idempotency = idempotency;
-    this.coordination = coordination;
-    this.pruneProgress = pruneProgress;
-    this.changeIndex = changeIndex;
+    this.others = others;
+    this.indexers = indexers;
     this.garbage = garbage;
     this.retention = retention;
     this.safePoint = safePoint;
@@ -144,15 +131,7 @@ public final class Flusher {
    */
   private FlushResult flush(ImmutableMemTables immutable, HeldRevisions held) {
     long started = System.nanoTime();
-    StorageBatch rows = new StorageBatch();
-    new TimeIndex(storage).addFlushed(rows, immutable.oldestFirst());
-    var _ = new AuthorTable(storage).addFlushed(rows, immutable.oldestFirst());
-    FlushIndexer.Flush records = describe(immutable, rows);
-    List<LogRecord> changes = stateChanges(immutable);
-    new StoreMeta(storage).putStates(rows, changes);
-    List<Expiry> expiring = expiries.addFlushed(rows, immutable);
-    idempotency.flush(rows, immutable);
-    expiries.noteFlushed(expiring);
+    Flush flush = Flush.writeRows(storage, others, immutable);
 
     RangeMap<PruneRule> rules = retention.get();
     // The change index must get every version that an earlier attempt has stored.
@@ -163,56 +142,23 @@ public final class Flusher {
         isRepeated ? null : FlushCollapse.plan(immutable, rules, safePoint, held);
     Written written =
         ingestWithRoom(
-            immutable,
-            collapse,
-            () -> new FlushIndexer(storage, changeIndex, pruneProgress, rules, flushed, records));
+            flush, collapse, () -> indexers.begin(rules, flushed, FlushIndexer.Records.of(flush)));
     immutable.forEachKey(this::cacheNewest, this::cacheNewest);
     isCacheCurrent = true;
     relocation = null;
-    coordination.noteFlushed(immutable.lastRevision());
+    flush.ingested();
     long oldestSnapshot = registry.oldestReader();
     for (MemTable memTable : immutable.oldestFirst()) {
       memTables.drop(memTable, oldestSnapshot);
     }
     return new FlushResult(
         new Revision(immutable.lastRevision()),
-        immutable.recordCount() - changes.size(),
+        immutable.recordCount() - flush.changes(LogRecord.class).size(),
         immutable.keyCount(),
         written.versions(),
         written.collapsed(),
         written.bytes(),
         Duration.ofNanos(System.nanoTime() - started));
-  }
-
-  /**
-   * Describes the records of a flush. {@code rows} contains the times and authors of these records.
-   */
-  private static FlushIndexer.Flush describe(ImmutableMemTables immutable, StorageBatch rows) {
-    LongAccumulator lastCommit = new LongAccumulator(Math::max, 0);
-    immutable.forEachRecord(
-        logged -> lastCommit.accumulate(logged instanceof Commit ? logged.revision() : 0));
-    long bytes =
-        rows.mutations().stream()
-            .mapToLong(row -> row.value() == null ? 0 : row.value().length)
-            .sum();
-    long versions = immutable.oldestFirst().stream().mapToLong(MemTable::versions).sum();
-    return new FlushIndexer.Flush(
-        immutable.firstRevision(),
-        lastCommit.get(),
-        immutable.lastRevision(),
-        (double) bytes / Math.max(1, versions));
-  }
-
-  /** The records that change something other than keys, in order. */
-  private static List<LogRecord> stateChanges(ImmutableMemTables immutable) {
-    List<LogRecord> changes = new ArrayList<>();
-    immutable.forEachRecord(
-        logged -> {
-          if (!(logged instanceof Commit) || MirroredRangeTable.rangesSetBy(logged) != null) {
-            changes.add(logged);
-          }
-        });
-    return changes;
   }
 
   private void cacheNewest(Key key, List<VersionNode> newestFirst) {
@@ -223,10 +169,8 @@ public final class Flusher {
   private record Written(long versions, long collapsed, long bytes) {}
 
   private Written ingestWithRoom(
-      ImmutableMemTables immutable,
-      @Nullable FlushCollapse collapse,
-      Supplier<FlushIndexer> indexer) {
-    Written written = ingestVersions(immutable, collapse, indexer.get());
+      Flush flush, @Nullable FlushCollapse collapse, Supplier<FlushIndexer> indexer) {
+    Written written = ingestVersions(flush, collapse, indexer.get());
     if (written != null) {
       return written;
     }
@@ -237,13 +181,14 @@ public final class Flusher {
     }
     relocation.run();
     return Objects.requireNonNull(
-        ingestVersions(immutable, collapse, indexer.get()),
+        ingestVersions(flush, collapse, indexer.get()),
         "nothing is left to move after a relocation");
   }
 
   /** Returns null, and ingests nothing, if the replaced versions do not fit on the disk. */
   private @Nullable Written ingestVersions(
-      ImmutableMemTables immutable, @Nullable FlushCollapse collapse, FlushIndexer indexer) {
+      Flush flush, @Nullable FlushCollapse collapse, FlushIndexer indexer) {
+    ImmutableMemTables immutable = flush.memTables();
     try (SstIngestion history = storage.ingest(ColumnFamily.VERSIONS);
         SstIngestion current = storage.ingest(ColumnFamily.CURRENT)) {
       var files =
@@ -251,7 +196,7 @@ public final class Flusher {
               tables,
               history,
               current,
-              immutable,
+              flush,
               garbage,
               isCacheCurrent ? cache : null,
               collapse == null ? null : safePoint);
@@ -269,8 +214,8 @@ public final class Flusher {
       if (!files.finish()) {
         return null;
       }
-      indexer.finish(
-          rows -> new KeyCountTable(storage).addFlushed(rows, immutable, deletes::keysChangedBy));
+      indexer.countKeys(immutable, deletes::keysChangedBy);
+      indexer.finish();
       files.commit();
       return new Written(
           lower.written + upper.written + deletes.written(),

@@ -3,10 +3,8 @@ package io.varve.mvcc.index;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.mvcc.index.IndexState.Generation;
-import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
-import io.varve.storage.ColumnFamily;
 import io.varve.storage.MeteredIterator;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
@@ -64,6 +62,11 @@ public final class ChangeIndex {
     return new RunWriter(new Run(Generation.FLUSHES, revision), rows);
   }
 
+  /** Adds a row that a writer has made. Returns {@code rows}. */
+  public static StorageBatch putChunk(StorageBatch rows, byte[] key, byte[] value) {
+    return Run.setChunk(rows, key, value);
+  }
+
   /**
    * Completes the run of a flush. {@code rows} must be written after its other rows, and before its
    * versions.
@@ -92,7 +95,7 @@ public final class ChangeIndex {
    */
   boolean deleteUnusedRuns(BooleanSupplier mayContinue) {
     Generation used = IndexState.read(storage).rebuilt();
-    return delete(Run.PREFIX, new Run(Generation.FLUSHES, used.upTo()).end(), mayContinue)
+    return delete(Run.startOf(0), new Run(Generation.FLUSHES, used.upTo()).end(), mayContinue)
         && delete(Run.startOf(Generation.FLUSHES + 1), Run.startOf(used.number()), mayContinue)
         && delete(Run.startOf(used.number() + 1), Run.startOf(Long.MAX_VALUE), mayContinue);
   }
@@ -107,14 +110,14 @@ public final class ChangeIndex {
 
   /** Returns the row at which the next step begins, or null. */
   private byte @Nullable [] deleteStep(byte[] from, byte[] to) {
-    try (var rows = new MeteredIterator(storage.iterate(ColumnFamily.META, from, to))) {
+    try (var rows = new MeteredIterator(Run.chunks(storage, from, to))) {
       var deletes = new StorageBatch();
       for (rows.seekToFirst();
           rows.valid() && deletes.mutations().size() < ROWS_PER_STEP;
           rows.next()) {
-        deletes.delete(ColumnFamily.META, rows.key());
+        Run.setChunk(deletes, rows.key(), null);
       }
-      new StoreMeta(storage).write(deletes);
+      deletes.writeTo(storage);
       deletedBytes.addAndGet(rows.visitedBytes());
       return rows.valid() ? rows.key() : null;
     }
@@ -127,14 +130,14 @@ public final class ChangeIndex {
    * @param yieldPoint is called between steps, and may let a flush run
    */
   public void erase(KeyRange range, Runnable yieldPoint) {
-    for (byte[] from = Run.PREFIX; from != null; yieldPoint.run()) {
+    for (byte[] from = Run.startOf(0); from != null; yieldPoint.run()) {
       from = eraseStep(from, range);
     }
   }
 
   /** Returns the row at which the next step begins, or null. */
   private byte @Nullable [] eraseStep(byte[] from, KeyRange range) {
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META, Run.PREFIX)) {
+    try (StorageIterator rows = Run.chunks(storage, Run.startOf(0), Run.startOf(Long.MAX_VALUE))) {
       var changes = new StorageBatch();
       rows.seek(from);
       for (int i = 0; i < ERASED_CHUNKS_PER_STEP && rows.valid(); i++) {
@@ -148,7 +151,7 @@ public final class ChangeIndex {
           rows.seek(run.end());
         }
       }
-      new StoreMeta(storage).write(changes);
+      changes.writeTo(storage);
       return rows.valid() ? rows.key() : null;
     }
   }
@@ -171,8 +174,8 @@ public final class ChangeIndex {
     }
     writer.finish();
     if (writer.entries() < entries) {
-      changes.delete(ColumnFamily.META, chunk.key());
-      kept.forEach(row -> changes.put(ColumnFamily.META, row.key(), row.value()));
+      Run.setChunk(changes, chunk.key(), null);
+      kept.forEach(row -> Run.setChunk(changes, row.key(), row.value()));
     }
     return !entry.isAfter(range);
   }

@@ -4,7 +4,6 @@ import io.varve.model.KeyRange;
 import io.varve.mvcc.index.IndexState.Generation;
 import io.varve.mvcc.schema.TableState;
 import io.varve.mvcc.schema.VersionedKeyCodec;
-import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.util.function.BiConsumer;
@@ -31,11 +30,15 @@ public final class IndexReader implements AutoCloseable {
   private IndexReader(StorageService storage) {
     flushed = TableState.read(storage).flushed(); // first, since a flush writes it last
     state = IndexState.read(storage);
-    rebuiltRuns = storage.iterate(ColumnFamily.META, Run.startOf(state.rebuilt().number()));
+    rebuiltRuns =
+        Run.chunks(
+            storage,
+            Run.startOf(state.rebuilt().number()),
+            Run.startOf(state.rebuilt().number() + 1));
     try {
       flushedRuns =
-          storage.iterate(
-              ColumnFamily.META,
+          Run.chunks(
+              storage,
               new Run(Generation.FLUSHES, state.rebuilt().upTo()).end(),
               Run.startOf(Generation.FLUSHES + 1));
     } catch (RuntimeException | Error e) {

@@ -4,10 +4,8 @@ import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Invariant;
 import io.varve.model.KeyRange;
 import io.varve.model.capacity.HeapShare;
-import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
-import io.varve.storage.ColumnFamily;
 import io.varve.storage.MeteredIterator;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
@@ -214,8 +212,7 @@ public final class IndexRebuild {
         writers.put(
             last,
             new RunWriter(
-                new Run(generation, last),
-                (key, value) -> rows.put(ColumnFamily.META, key, value)));
+                new Run(generation, last), (key, value) -> Run.setChunk(rows, key, value)));
       }
       boolean hasMore =
           scan(
@@ -237,7 +234,7 @@ public final class IndexRebuild {
             "the change index must not begin anew during its rebuild");
         now.afterRebuild(start, written).addTo(rows);
       }
-      new StoreMeta(storage).write(rows);
+      rows.writeTo(storage);
       if (!hasMore && start.coveredAfter() > 0) {
         log.info("The change index now covers the older history, with {} versions.", written);
       }

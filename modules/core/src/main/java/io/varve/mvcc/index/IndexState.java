@@ -1,12 +1,9 @@
 package io.varve.mvcc.index;
 
-import io.varve.log.codec.FieldReader;
 import io.varve.log.codec.FieldWriter;
-import io.varve.mvcc.schema.StoreMeta;
-import io.varve.storage.ColumnFamily;
+import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;
-import java.nio.ByteBuffer;
 
 /**
  * The row {@code change-index} of {@code meta}, with one varint for each component.
@@ -28,7 +25,7 @@ record IndexState(
     long removed,
     long flushes) {
 
-  private static final byte[] KEY = StoreMeta.ascii("change-index");
+  private static final MetaRow STATE = new MetaRow("change-index");
 
   /** The runs of one rebuild, which replace all other runs up to the revision {@code upTo}. */
   record Generation(long number, long upTo) {
@@ -42,21 +39,18 @@ record IndexState(
   }
 
   static IndexState read(StorageService storage) {
-    byte[] row = storage.get(ColumnFamily.META, KEY);
-    return row == null
-        ? empty(new Generation(1, 0))
-        : FieldReader.read(
-            "the metadata row change-index",
-            ByteBuffer.wrap(row),
-            in ->
-                new IndexState(
-                    in.number(),
-                    in.number(),
-                    in.number(),
-                    new Generation(in.number(), in.number()),
-                    in.number(),
-                    in.number(),
-                    in.number()));
+    return STATE.read(
+        storage,
+        empty(new Generation(1, 0)),
+        in ->
+            new IndexState(
+                in.number(),
+                in.number(),
+                in.number(),
+                new Generation(in.number(), in.number()),
+                in.number(),
+                in.number(),
+                in.number()));
   }
 
   private static IndexState empty(Generation none) {
@@ -66,7 +60,7 @@ record IndexState(
   void addTo(StorageBatch rows) {
     FieldWriter out = new FieldWriter().number(coveredAfter).number(previous).number(upTo);
     out.number(rebuilt.number).number(rebuilt.upTo).number(entries).number(removed).number(flushes);
-    rows.put(ColumnFamily.META, KEY, out.toBytes());
+    STATE.set(rows, out.toBytes());
   }
 
   /**

@@ -1,17 +1,15 @@
 package io.varve.mvcc.index;
 
 import io.varve.log.LogRecord;
-import io.varve.log.codec.FieldReader;
 import io.varve.log.codec.FieldWriter;
 import io.varve.memtable.ImmutableMemTables;
-import io.varve.mvcc.schema.StoreMeta;
-import io.varve.mvcc.schema.TimeIndex;
-import io.varve.storage.ColumnFamily;
+import io.varve.mvcc.table.MetaRow;
+import io.varve.mvcc.table.Sweep;
+import io.varve.mvcc.table.Table;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageRow;
 import io.varve.storage.StorageService;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -31,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The value has fields of {@link FieldWriter}. A commit of one key is left out of the list,
  * unless it also added or acknowledged jobs.
  */
-public record KeyCountTable(StorageService storage) {
+public record KeyCountTable(StorageService storage) implements Table {
 
-  private static final byte[] PREFIX = StoreMeta.ascii("key-count/");
+  private static final MetaRow COUNTS = new MetaRow("key-count/");
 
   private static final int COMMITS_PER_ROW = 1_000;
 
@@ -43,10 +41,9 @@ public record KeyCountTable(StorageService storage) {
   private record Row(long after, long upTo, List<Count> counts) {
 
     static Row decode(byte[] key, byte[] value) {
-      long upTo = StoreMeta.numberAfter(PREFIX, key);
-      return FieldReader.read(
-          "a metadata row key-count",
-          ByteBuffer.wrap(value),
+      long upTo = COUNTS.numberIn(key);
+      return COUNTS.decode(
+          value,
           in -> {
             long after = in.number();
             List<Count> counts = in.list(() -> new Count(after + in.number(), in.number(), false));
@@ -72,7 +69,7 @@ public record KeyCountTable(StorageService storage) {
       out.list(
           counts.stream().filter(Count::hasJobs).toList(),
           count -> out.number(count.revision - after));
-      rows.put(ColumnFamily.META, key(upTo), out.toBytes());
+      COUNTS.put(rows, key(upTo), out.toBytes());
     }
   }
 
@@ -82,9 +79,9 @@ public record KeyCountTable(StorageService storage) {
   public void addFlushed(
       StorageBatch rows, ImmutableMemTables immutable, ToLongFunction<LogRecord> keysOf) {
     long after = immutable.oldestFirst().getFirst().records().get(0).previous();
-    try (StorageIterator left = storage.iterate(ColumnFamily.META, PREFIX)) {
+    try (StorageIterator left = COUNTS.iterate(storage)) {
       for (left.seek(key(after + 1)); left.valid(); left.next()) {
-        rows.delete(ColumnFamily.META, left.key());
+        COUNTS.delete(rows, left.key());
         Row.decode(left.key(), left.value()).addUpTo(after, rows);
       }
     }
@@ -122,7 +119,7 @@ public record KeyCountTable(StorageService storage) {
   }
 
   private @Nullable Count countOf(long revision) {
-    StorageRow found = storage.first(ColumnFamily.META, key(revision), key(Long.MAX_VALUE));
+    StorageRow found = COUNTS.ceiling(storage, revision);
     Row row = found == null ? null : Row.decode(found.key(), found.value());
     return row == null || revision <= row.after
         ? null
@@ -132,30 +129,31 @@ public record KeyCountTable(StorageService storage) {
             .orElse(new Count(revision, 1, false));
   }
 
-  /**
-   * Removes the commits that {@code kept} refuses, from at most {@code maxRows} rows. Returns the
-   * revision to continue from, which is at least {@code below} at the end.
-   */
-  public long sweep(long from, long below, TimeIndex.RevisionFilter kept, int maxRows) {
-    try (StorageIterator found = storage.iterate(ColumnFamily.META, PREFIX)) {
+  /** A position is a revision. */
+  @Override
+  public long sweep(Sweep sweep, long position) {
+    Sweep.Revisions kept = sweep.withVersions();
+    try (StorageIterator found = COUNTS.iterate(storage)) {
       var changes = new StorageBatch();
-      long next = from;
-      found.seek(key(from));
-      for (int read = 0; read < maxRows && next < below && found.valid(); read++, found.next()) {
+      long next = Math.max(position, sweep.from());
+      found.seek(key(next));
+      for (int read = 0;
+          read < sweep.maxRows() && next < sweep.below() && found.valid();
+          read++, found.next()) {
         Row row = Row.decode(found.key(), found.value());
         if (!kept.hasAny(row.after, row.upTo)) {
-          changes.delete(ColumnFamily.META, found.key());
+          COUNTS.delete(changes, found.key());
         } else if (row.counts.removeIf(count -> !kept.hasAny(count.revision - 1, count.revision))) {
           row.addTo(changes);
         }
         next = row.upTo + 1;
       }
-      new StoreMeta(storage).write(changes);
-      return found.valid() ? next : below;
+      changes.writeTo(storage);
+      return found.valid() && next < sweep.below() ? next : 0;
     }
   }
 
   private static byte[] key(long revision) {
-    return StoreMeta.numbered(PREFIX, revision);
+    return COUNTS.key(revision);
   }
 }

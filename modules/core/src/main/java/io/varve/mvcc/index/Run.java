@@ -1,8 +1,11 @@
 package io.varve.mvcc.index;
 
-import io.varve.model.StoreErrors;
-import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.table.MetaRow;
+import io.varve.storage.StorageBatch;
+import io.varve.storage.StorageIterator;
+import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A part of the change index: the entries of consecutive revisions, sorted by key, and the newest
@@ -17,22 +20,17 @@ import java.nio.ByteBuffer;
  */
 record Run(long generation, long last) {
 
-  static final byte[] PREFIX = StoreMeta.ascii("change/");
-
-  private static final int NAME_BYTES = PREFIX.length + 2 * Long.BYTES;
+  private static final MetaRow CHUNKS = new MetaRow("change/");
 
   /** Returns the run that a chunk belongs to. */
   static Run of(byte[] rowKey) {
-    if (rowKey.length <= NAME_BYTES) {
-      throw StoreErrors.corrupted("a row of the change index has no valid key.", null);
-    }
-    ByteBuffer fields = ByteBuffer.wrap(rowKey).position(PREFIX.length);
+    ByteBuffer fields = CHUNKS.suffix(rowKey, 2 * Long.BYTES + 1);
     return new Run(fields.getLong(), fields.getLong());
   }
 
   /** Returns a row key below all chunks of a generation, and above those of lower numbers. */
   static byte[] startOf(long generation) {
-    return StoreMeta.numbered(PREFIX, generation);
+    return CHUNKS.key(generation);
   }
 
   /** Returns a row key above all chunks of this run, and below those of later runs. */
@@ -45,11 +43,16 @@ record Run(long generation, long last) {
    * VersionedKeyCodec}.
    */
   byte[] rowKey(byte[] position) {
-    return ByteBuffer.allocate(NAME_BYTES + position.length)
-        .put(PREFIX)
-        .putLong(generation)
-        .putLong(last)
-        .put(position)
-        .array();
+    return CHUNKS.key(MetaRow.longs(generation, last), position);
+  }
+
+  /** Opens a cursor over the chunks at or above {@code from} and below {@code to}. */
+  static StorageIterator chunks(StorageService storage, byte[] from, byte[] to) {
+    return CHUNKS.iterate(storage, from, to);
+  }
+
+  /** Adds a put of a chunk, or a delete if {@code entries} is null. Returns {@code rows}. */
+  static StorageBatch setChunk(StorageBatch rows, byte[] key, byte @Nullable [] entries) {
+    return entries == null ? CHUNKS.delete(rows, key) : CHUNKS.put(rows, key, entries);
   }
 }

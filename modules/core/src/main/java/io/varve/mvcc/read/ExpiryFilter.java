@@ -4,7 +4,7 @@ import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.Value;
-import io.varve.mvcc.schema.Expiry;
+import io.varve.mvcc.expiry.Expiry;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

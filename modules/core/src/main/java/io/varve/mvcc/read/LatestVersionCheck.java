@@ -5,7 +5,7 @@ import io.varve.memtable.MemTableView;
 import io.varve.memtable.VersionNode;
 import io.varve.model.Entry;
 import io.varve.model.Key;
-import io.varve.mvcc.schema.Expiry;
+import io.varve.mvcc.expiry.Expiry;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.StorageIterator;
 import java.util.Arrays;

@@ -15,7 +15,7 @@ import io.varve.model.history.Change;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.HistoryEntry;
 import io.varve.model.history.LogPage;
-import io.varve.mvcc.schema.Expiry;
+import io.varve.mvcc.expiry.Expiry;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;

@@ -6,42 +6,26 @@ import io.varve.commit.Watermarks;
 import io.varve.log.Commit;
 import io.varve.memtable.MemTables;
 import io.varve.model.Entry;
-import io.varve.model.HistoryErrors;
 import io.varve.model.Key;
 import io.varve.model.Revision;
-import io.varve.model.StoreErrors;
 import io.varve.model.Value;
-import io.varve.model.history.ClockError;
-import io.varve.model.status.LostRevisions;
-import io.varve.mvcc.schema.ClockErrorTable;
-import io.varve.mvcc.schema.LostRevisionTable;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.storage.FirstCorruption;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Opens snapshots, and refuses revisions and times that cannot be read. Thread-safe. */
 public final class SnapshotManager {
-  /** How far the clock of a client, or of another node, may be ahead of the clock of this node. */
-  private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
-
   private final SnapshotRegistry registry;
   private final Watermarks watermarks;
   private final RevisionAllocator revisions;
   private final StoreStateMachine state;
-  private final LostRevisionTable lost;
-  private final CommitTimes times;
-  private final FirstCorruption damage;
-  private final InstantSource clock;
+  private final RevisionLookup lookup;
+  private final FirstCorruption damage = new FirstCorruption();
   private final VersionReader reader;
   private final VersionScan scan;
   private final RecentDeletes recentDeletes;
-  private final ClockErrorTable clockErrorTable;
-  private volatile List<ClockError> clockErrors;
 
   public SnapshotManager(
       VersionTables tables,
@@ -51,25 +35,17 @@ public final class SnapshotManager {
       Watermarks watermarks,
       RevisionAllocator revisions,
       StoreStateMachine state,
-      LostRevisionTable lost,
-      CommitTimes times,
-      FirstCorruption damage,
-      InstantSource clock) {
+      RevisionLookup lookup) {
     this.registry = registry;
     this.watermarks = watermarks;
     this.revisions = revisions;
     this.state = state;
-    this.lost = lost;
-    this.times = times;
-    this.damage = damage;
-    this.clock = clock;
-    this.clockErrorTable = new ClockErrorTable(tables.storage());
-    this.clockErrors = clockErrorTable.list();
+    this.lookup = lookup;
     TombstoneRunCache runs = new TombstoneRunCache(memTables);
     this.scan = new VersionScan(memTables, runs, tables);
     this.recentDeletes =
         new RecentDeletes(runs, scan, registry, watermarks, RecentDeletes.DELETES_PER_SCAN);
-    this.reader = new VersionReader(memTables, cache, tables, times);
+    this.reader = new VersionReader(memTables, cache, tables, lookup.times());
   }
 
   SnapshotRegistry registry() {
@@ -77,7 +53,7 @@ public final class SnapshotManager {
   }
 
   CommitTimes times() {
-    return times;
+    return lookup.times();
   }
 
   VersionReader reader() {
@@ -88,7 +64,8 @@ public final class SnapshotManager {
     return scan;
   }
 
-  FirstCorruption damage() {
+  /** The first corruption that a read has met. */
+  public FirstCorruption damage() {
     return damage;
   }
 
@@ -158,11 +135,7 @@ public final class SnapshotManager {
   }
 
   long revisionBefore(long revision) {
-    long previous = revision - 1;
-    for (LostRevisions range : lost.ranges().reversed()) {
-      previous = range.contains(previous) ? range.above().value() : previous;
-    }
-    return previous;
+    return lookup.before(revision);
   }
 
   private SnapshotRegistry.Lease registerAt(Revision revision) {
@@ -175,42 +148,17 @@ public final class SnapshotManager {
    */
   void requireReached(Revision revision) {
     state.requireNotClosed();
-    lost.require(revision);
-    long visible = watermarks.visible();
-    if (revision.value() > visible) {
-      throw StoreErrors.revisionInFuture(revision.value(), new Revision(visible));
-    }
+    lookup.requireReached(revision);
   }
 
   /** Opens a snapshot even if all ranges are pruned at {@code time}. */
   public Snapshot at(Instant time) {
     state.requireNotClosed();
-    long revision = times.lastRevisionAt(time.toEpochMilli());
-    lost.require(time, revision, times::timeOf);
-    requireReached(time);
-    for (ClockError error : clockErrors) {
-      if (error.contains(time.toEpochMilli())) {
-        throw HistoryErrors.wrongClock(
-            time, Instant.ofEpochMilli(error.sinceMs()), Instant.ofEpochMilli(error.untilMs()));
-      }
-    }
+    long revision = lookup.at(time);
     // Among thinned times, the revision may be an earlier one than that of the time. The two differ
     // only in ranges whose safe points are above it, and that a hold must then not make readable.
-    boolean mayShare = !times.isThinned(time);
+    boolean mayShare = !times().isThinned(time);
     return new Snapshot(registry.tryRegister(revision, mayShare), this, time);
-  }
-
-  /**
-   * Refuses a time that is later than both the clock and the newest commit. The newest commit may
-   * be ahead of the clock.
-   */
-  private void requireReached(Instant time) {
-    Instant earliest = time.minus(MAX_CLOCK_SKEW);
-    Instant now = clock.instant();
-    long visible = watermarks.visible();
-    if (earliest.isAfter(now) && (visible == 0 || earliest.isAfter(times.timeOf(visible)))) {
-      throw StoreErrors.timeInFuture(time, now, new Revision(visible));
-    }
   }
 
   /**
@@ -219,24 +167,5 @@ public final class SnapshotManager {
    */
   public SnapshotRegistry.Lease register(@Nullable Revision revision) {
     return revision == null ? registerNewest(watermarks::visible) : registerAt(revision);
-  }
-
-  /**
-   * Records a {@link ClockError} if the newest commit is further ahead of the clock than {@code
-   * tolerance}. Called once, when a store that may write has been recovered.
-   */
-  public void checkClock(long lastCommitTimeMs, Duration tolerance) {
-    long nowMs = clock.millis();
-    long agreed = lastCommitTimeMs - nowMs > tolerance.toMillis() ? times.lastRevisionAt(nowMs) : 0;
-    // A clock that is behind all commits, such as one at 1970, would put all history in doubt.
-    if (agreed > 0) {
-      clockErrorTable.add(new ClockError(times.timeOf(agreed).toEpochMilli(), lastCommitTimeMs));
-      clockErrors = clockErrorTable.list();
-    }
-  }
-
-  /** The periods whose times cannot be turned into revisions. */
-  public List<ClockError> clockErrors() {
-    return clockErrors;
   }
 }

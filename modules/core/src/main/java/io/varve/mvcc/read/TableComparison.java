@@ -9,7 +9,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.Value;
 import io.varve.model.api.StoreException;
 import io.varve.mvcc.index.IndexReader;
-import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.schema.SafePointTable;
 import io.varve.mvcc.schema.TableState;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
@@ -73,7 +73,7 @@ public final class TableComparison {
       long after =
           Math.max(
               index.coveredAfter(),
-              new StoreMeta(tables.storage()).safePoints().highest(KeyRange.ALL));
+              new SafePointTable(tables.storage()).read().highest(KeyRange.ALL));
       LongPredicate counts = revision -> revision > after && revision <= index.flushed();
       for (rows.seekToFirst(); rows.valid(); rows.next()) {
         byte[] row = rows.key();

@@ -5,9 +5,16 @@ import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
 import io.varve.model.history.Hold;
 import io.varve.model.status.LostRevisions;
+import io.varve.mvcc.holds.HoldTable;
+import io.varve.mvcc.prune.RetentionTable;
+import io.varve.mvcc.schema.LostRevisionTable;
+import io.varve.mvcc.schema.SecretTable;
 import io.varve.mvcc.schema.ServerFeatures;
 import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.schema.TimeIndex;
 import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.storage.ColumnFamily;
+import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,8 +76,15 @@ public final class RestorePreparer {
         LongStream.of(lastAssigned, meta.ceiling().revision(), revision.value()).max().getAsLong();
     Revision upTo = new Revision(Math.min(ceiling, Revision.MAX_VALUE));
     Hold hold = new Hold(newId.text(), revision, HOLD_LABEL, now, now.plus(HOLD_TTL));
-    meta.resetForRestore(
-        newId, new LostRevisions(revision, upTo), createdAt.toEpochMilli(), hold, replacedLog);
+    StorageBatch rows = HoldTable.put(new StorageBatch(), hold);
+    meta.resetForRestore(rows, newId, revision.value(), upTo.value(), replacedLog);
+    SecretTable.resetForRestore(rows);
+    RetentionTable.resetForRestore(copy, rows);
+    if (upTo.compareTo(revision) > 0) {
+      LostRevisionTable.put(rows, new LostRevisions(revision, upTo), createdAt.toEpochMilli());
+    }
+    var _ = new TimeIndex(copy).removeAbove(rows, revision.value());
+    copy.write(rows);
     new ServerFeatures(copy).resetForRestore();
     return upTo;
   }

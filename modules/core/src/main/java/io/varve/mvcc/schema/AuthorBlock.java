@@ -115,7 +115,7 @@ final class AuthorBlock {
       do {
         long head = Varints.get(fields);
         if (head < 2 || head / 2 > Revision.MAX_VALUE - revision) {
-          throw StoreMeta.damaged("author", null);
+          throw AuthorTable.damaged(null);
         }
         revision += head / 2;
         String author = text(fields, texts);
@@ -123,7 +123,7 @@ final class AuthorBlock {
         commits.add(new Attributed(revision, new Attribution(author, message)));
       } while (fields.hasRemaining());
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      throw StoreMeta.damaged("author", e);
+      throw AuthorTable.damaged(e);
     }
     return commits;
   }
@@ -131,7 +131,7 @@ final class AuthorBlock {
   private static @Nullable String text(ByteBuffer fields, List<String> texts) {
     long number = Varints.get(fields);
     if (number < 0 || number > texts.size() + 1L) {
-      throw StoreMeta.damaged("author", null);
+      throw AuthorTable.damaged(null);
     }
     if (number > texts.size()) {
       texts.add(new String(Varints.getBytes(fields), StandardCharsets.UTF_8));

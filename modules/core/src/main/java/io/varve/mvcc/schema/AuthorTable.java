@@ -4,9 +4,13 @@ import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.memtable.AppendOnlyList;
 import io.varve.memtable.MemTable;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.Attribution;
 import io.varve.mvcc.schema.AuthorBlock.Attributed;
-import io.varve.storage.ColumnFamily;
+import io.varve.mvcc.table.Flush;
+import io.varve.mvcc.table.MetaRow;
+import io.varve.mvcc.table.Sweep;
+import io.varve.mvcc.table.Table;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageRow;
@@ -29,17 +33,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe: it keeps no state of its own. One thread at a time may flush or sweep. Every
  * method throws {@code STORAGE_CORRUPTED} for a row that cannot be read.
  */
-public record AuthorTable(StorageService storage) {
-  private static final byte[] PREFIX = StoreMeta.ascii("author/");
+public record AuthorTable(StorageService storage) implements Table {
+  private static final MetaRow AUTHORS = new MetaRow("author/");
 
-  /**
-   * Adds the attributions of a flush to {@code rows}, and returns their bytes. A flush that is
-   * repeated after a crash replaces the rows that the first attempt wrote.
-   */
-  public long addFlushed(StorageBatch rows, List<MemTable> oldestFirst) {
+  @Override
+  public void addRows(Flush flush) {
+    flush.addHistory(rows -> addFlushed(rows, flush.memTables().oldestFirst()));
+  }
+
+  /** A flush that is repeated after a crash replaces the rows that the first attempt wrote. */
+  private void addFlushed(StorageBatch rows, List<MemTable> oldestFirst) {
     long flushed = oldestFirst.getFirst().records().get(0).previous();
     var _ = retain(rows, flushed + 1, Long.MAX_VALUE, _ -> false, Integer.MAX_VALUE);
-    long bytes = 0;
     AuthorBlock block = new AuthorBlock();
     for (MemTable memTable : oldestFirst) {
       AppendOnlyList<LogRecord> records = memTable.records();
@@ -47,34 +52,33 @@ public record AuthorTable(StorageService storage) {
         if (records.get(i) instanceof Commit commit && commit.attribution() != null) {
           block.add(commit.revision(), commit.attribution());
           if (block.isFull()) {
-            bytes += put(rows, block);
+            put(rows, block);
             block = new AuthorBlock();
           }
         }
       }
     }
-    return bytes + put(rows, block);
+    put(rows, block);
   }
 
-  /**
-   * Removes the commits from {@code fromRevision} to below {@code belowRevision} that {@code
-   * isKept} refuses, in one synced write. Calls the filter in ascending revision order, and reads
-   * at most {@code maxRows} rows. Returns the revision to continue from, which is {@code
-   * belowRevision} at the end.
-   */
-  public long sweep(long fromRevision, long belowRevision, LongPredicate isKept, int maxRows) {
+  /** A position is a revision. */
+  @Override
+  public long sweep(Sweep sweep, long position) {
     StorageBatch rows = new StorageBatch();
-    long next = retain(rows, fromRevision, belowRevision, isKept, maxRows);
-    new StoreMeta(storage).write(rows);
-    return next;
+    LongPredicate isKept = revision -> sweep.withVersions().hasAny(revision - 1, revision);
+    long next =
+        retain(rows, Math.max(position, sweep.from()), sweep.below(), isKept, sweep.maxRows());
+    rows.writeTo(storage);
+    return next < sweep.below() ? next : 0;
   }
 
+  /** Returns the revision to continue from, which is {@code below} at the end. */
   private long retain(StorageBatch rows, long from, long below, LongPredicate isKept, int maxRows) {
     LongPredicate stays = revision -> revision < from || revision >= below || isKept.test(revision);
-    try (StorageIterator found = storage.iterate(ColumnFamily.META, PREFIX)) {
+    try (StorageIterator found = AUTHORS.iterate(storage)) {
       long next = from;
       found.seek(key(from));
-      for (int read = 0; next < below && StoreMeta.hasPrefix(found, PREFIX); read++) {
+      for (int read = 0; next < below && found.valid(); read++) {
         if (read == maxRows) {
           return next;
         }
@@ -83,29 +87,28 @@ public record AuthorTable(StorageService storage) {
         if (kept.size() < all.size()) {
           AuthorBlock block = new AuthorBlock();
           kept.forEach(one -> block.add(one.revision(), one.attribution()));
-          var _ = put(rows.delete(ColumnFamily.META, found.key()), block);
+          put(AUTHORS.delete(rows, found.key()), block);
         }
-        next = StoreMeta.numberAfter(PREFIX, found.key()) + 1;
+        next = AUTHORS.numberIn(found.key()) + 1;
         found.next();
       }
       return below;
     }
   }
 
-  /** Adds a row unless the block is empty, and returns its bytes. */
-  private static long put(StorageBatch rows, AuthorBlock block) {
-    if (block.isEmpty()) {
-      return 0;
+  private static void put(StorageBatch rows, AuthorBlock block) {
+    if (!block.isEmpty()) {
+      AUTHORS.put(rows, key(block.lastRevision()), block.encode());
     }
-    byte[] key = key(block.lastRevision());
-    byte[] row = block.encode();
-    rows.put(ColumnFamily.META, key, row);
-    return (long) key.length + row.length;
+  }
+
+  static StoreException damaged(@Nullable Throwable cause) {
+    return AUTHORS.damaged(cause);
   }
 
   /** Returns the attribution of a flushed commit, or null if none is kept. Takes one seek. */
   public @Nullable Attribution find(long revision) {
-    StorageRow row = storage.first(ColumnFamily.META, key(revision), key(Long.MAX_VALUE));
+    StorageRow row = AUTHORS.ceiling(storage, revision);
     return row == null ? null : find(AuthorBlock.decode(row.value()), revision);
   }
 
@@ -120,7 +123,7 @@ public record AuthorTable(StorageService storage) {
 
   /** Begins to look up attributions in the table as it is now. */
   public Search search() {
-    return new Search(storage.iterate(ColumnFamily.META, PREFIX));
+    return new Search(AUTHORS.iterate(storage));
   }
 
   /**
@@ -150,14 +153,13 @@ public record AuthorTable(StorageService storage) {
 
     private void load(long revision) {
       rows.seek(key(revision));
-      boolean isFound = StoreMeta.hasPrefix(rows, PREFIX);
+      boolean isFound = rows.valid();
       block = isFound ? AuthorBlock.decode(rows.value()) : List.of();
       to = isFound ? block.getLast().revision() : Long.MAX_VALUE;
       from = isFound ? Math.min(revision, block.getFirst().revision()) : revision;
       if (from == revision) { // in a gap, which the next revisions probably share
         rows.seekForPrev(key(revision - 1));
-        from =
-            StoreMeta.hasPrefix(rows, PREFIX) ? StoreMeta.numberAfter(PREFIX, rows.key()) + 1 : 0;
+        from = rows.valid() ? AUTHORS.numberIn(rows.key()) + 1 : 0;
       }
     }
 
@@ -168,6 +170,6 @@ public record AuthorTable(StorageService storage) {
   }
 
   private static byte[] key(long revision) {
-    return StoreMeta.numbered(PREFIX, revision);
+    return AUTHORS.key(revision);
   }
 }

@@ -5,6 +5,7 @@ import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
+import io.varve.mvcc.coordination.CoordinationTable;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;

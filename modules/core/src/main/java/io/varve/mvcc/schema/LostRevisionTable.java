@@ -3,20 +3,20 @@ package io.varve.mvcc.schema;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.status.LostRevisions;
-import io.varve.storage.ColumnFamily;
+import io.varve.mvcc.table.MetaRow;
+import io.varve.mvcc.table.Recovery;
+import io.varve.mvcc.table.Table;
 import io.varve.storage.StorageBatch;
-import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 
 /**
  * The revisions that were once visible and were then lost in a crash or discarded by a restore,
- * with the times at which they were current. Thread-safe once loaded.
+ * with the times at which they were current. Thread-safe.
  *
  * <p>Rows in {@code meta}; names are ASCII, integers big-endian, and every write is synced:
  *
@@ -26,12 +26,12 @@ import java.util.function.LongFunction;
  *                                           store was opened without them, ms, 8 bytes |
  * </pre>
  */
-public final class LostRevisionTable {
+public final class LostRevisionTable implements Table {
   /** The end time of a loss until a start has recorded the real end time. */
   private static final long NEVER_OPENED = Long.MAX_VALUE;
 
-  private static final byte[] PREFIX = StoreMeta.ascii("lost/");
-  private static final byte[] TIMES_PREFIX = StoreMeta.ascii("lost-times/");
+  private static final MetaRow RANGES = new MetaRow("lost/");
+  private static final MetaRow TIMES = new MetaRow("lost-times/");
 
   /**
    * A range of lost revisions. The loss begins with the last commit that is left, or with the
@@ -47,52 +47,41 @@ public final class LostRevisionTable {
 
   private final StorageService storage;
   private final InstantSource clock;
-  private volatile List<Loss> losses = List.of();
+  private volatile List<Loss> losses;
 
   public LostRevisionTable(StorageService storage, InstantSource clock) {
     this.storage = storage;
     this.clock = clock;
+    this.losses = read();
   }
 
-  public void load() {
-    losses = rangesIn(storage).stream().map(this::read).toList();
+  private List<Loss> read() {
+    return rangesIn(storage).stream().map(this::read).toList();
   }
 
-  static List<LostRevisions> rangesIn(StorageService storage) {
-    List<LostRevisions> found = new ArrayList<>();
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META, PREFIX)) {
-      for (rows.seek(PREFIX); StoreMeta.hasPrefix(rows, PREFIX); rows.next()) {
-        Revision above = StoreMeta.revision("lost", StoreMeta.numberAfter(PREFIX, rows.key()));
-        long upTo = StoreMeta.fields("lost", rows.value(), Long.BYTES).getLong();
-        found.add(new LostRevisions(above, StoreMeta.revision("lost", upTo)));
-      }
-    }
-    return found;
+  /** Reads the lost ranges of a store. */
+  public static List<LostRevisions> rangesIn(StorageService storage) {
+    return RANGES.list(
+        storage,
+        (key, row) ->
+            RANGES.validated(
+                () ->
+                    new LostRevisions(
+                        new Revision(RANGES.numberIn(key)), new Revision(RANGES.longOf(row)))));
   }
 
   private Loss read(LostRevisions range) {
-    byte[] row =
-        storage.get(ColumnFamily.META, StoreMeta.numbered(TIMES_PREFIX, range.above().value()));
+    byte[] row = TIMES.get(storage, TIMES.key(range.above().value()));
     if (row == null) {
       return new Loss(range, 0, NEVER_OPENED);
     }
-    ByteBuffer times = StoreMeta.fields("lost-times", row, 2 * Long.BYTES);
+    ByteBuffer times = TIMES.fields(row, 2 * Long.BYTES);
     return new Loss(range, times.getLong(), times.getLong());
   }
 
   /**
-   * Records a loss. {@link #closeNewLosses} must be called afterward. A loss that is already loaded
-   * is left unchanged, which happens if nothing was committed after that loss.
-   */
-  public void add(LostRevisions range) {
-    if (!ranges().contains(range)) {
-      storage.write(put(new StorageBatch(), range, 0));
-    }
-  }
-
-  /**
    * Stores a loss of another store with the same history. The loss takes effect with the next
-   * {@link #load}.
+   * start.
    */
   public void copy(Loss loss) {
     StorageBatch rows = put(new StorageBatch(), loss.range, loss.sinceMs);
@@ -101,36 +90,37 @@ public final class LostRevisionTable {
   }
 
   /** Adds the rows of a loss. Nothing is missing up to {@code sinceMs}. */
-  static StorageBatch put(StorageBatch rows, LostRevisions range, long sinceMs) {
+  public static StorageBatch put(StorageBatch rows, LostRevisions range, long sinceMs) {
     putTimes(rows, new Loss(range, sinceMs, NEVER_OPENED));
-    return rows.put(
-        ColumnFamily.META,
-        StoreMeta.numbered(PREFIX, range.above().value()),
-        StoreMeta.longs(range.upTo().value()));
+    return RANGES.put(rows, RANGES.key(range.above().value()), MetaRow.longs(range.upTo().value()));
   }
 
   private static void putTimes(StorageBatch rows, Loss loss) {
-    rows.put(
-        ColumnFamily.META,
-        StoreMeta.numbered(TIMES_PREFIX, loss.range.above().value()),
-        StoreMeta.longs(loss.sinceMs, loss.untilMs));
+    TIMES.put(
+        rows, TIMES.key(loss.range.above().value()), MetaRow.longs(loss.sinceMs, loss.untilMs));
   }
 
   /**
-   * Notes the current time as the end of losses that are new to this start, and loads all losses.
+   * Records the revisions that this start has found lost, unless they are known because nothing was
+   * committed since an earlier start lost them. Notes the current time as the end of new losses.
    */
-  public void closeNewLosses() {
-    load();
+  @Override
+  public void recover(Recovery recovery) {
+    if (!recovery.isWritable()) {
+      return;
+    }
+    LostRevisions lost = recovery.lost();
+    if (lost != null && !ranges().contains(lost)) {
+      storage.write(put(new StorageBatch(), lost, 0));
+    }
     StorageBatch rows = new StorageBatch();
-    for (Loss loss : losses) {
+    for (Loss loss : read()) {
       if (loss.untilMs == NEVER_OPENED) {
         putTimes(rows, new Loss(loss.range, loss.sinceMs, clock.millis()));
       }
     }
-    if (!rows.isEmpty()) {
-      storage.write(rows);
-      load();
-    }
+    rows.writeTo(storage);
+    losses = read();
   }
 
   /** The losses, the oldest first. */

@@ -1,6 +1,6 @@
 package io.varve.mvcc.schema;
 
-import io.varve.storage.ColumnFamily;
+import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;
 import java.nio.charset.StandardCharsets;
@@ -22,13 +22,13 @@ public record ServerFeatures(StorageService storage) {
   /** The feature that ends with a restore, because a restored store begins a new backup. */
   public static final String BACKUP = "continuous backup";
 
-  private static final byte[] KEY = StoreMeta.ascii("server-only");
-  private static final byte[] RESTORED_KEY = StoreMeta.ascii("server-only-restored");
+  private static final MetaRow FEATURES = new MetaRow("server-only");
+  private static final MetaRow RESTORED = new MetaRow("server-only-restored");
   private static final String SEPARATOR = ", ";
 
   /** Returns the key of the row that {@link #parse} reads. */
   public static byte[] key() {
-    return KEY.clone();
+    return FEATURES.key();
   }
 
   /** Returns the features in a row, which is null if the store has no such features. */
@@ -49,9 +49,9 @@ public record ServerFeatures(StorageService storage) {
    */
   public void record(List<String> ofServer) {
     List<String> stored = read();
-    if (storage.get(ColumnFamily.META, RESTORED_KEY) != null) {
+    if (RESTORED.get(storage) != null) {
       List<String> both = Stream.concat(stored.stream(), ofServer.stream()).distinct().toList();
-      storage.write(rows(both).delete(ColumnFamily.META, RESTORED_KEY));
+      storage.write(RESTORED.set(rows(both), null));
     } else if (!stored.equals(ofServer)) {
       storage.write(rows(ofServer));
     }
@@ -61,18 +61,16 @@ public record ServerFeatures(StorageService storage) {
   public void resetForRestore() {
     List<String> stored = read();
     if (!stored.isEmpty()) {
-      storage.write(rows(afterRestore(stored)).put(ColumnFamily.META, RESTORED_KEY, new byte[0]));
+      storage.write(RESTORED.set(rows(afterRestore(stored)), new byte[0]));
     }
   }
 
   private List<String> read() {
-    return parse(storage.get(ColumnFamily.META, KEY));
+    return parse(FEATURES.get(storage));
   }
 
   private static StorageBatch rows(List<String> features) {
     byte[] row = String.join(SEPARATOR, features).getBytes(StandardCharsets.UTF_8);
-    return features.isEmpty()
-        ? new StorageBatch().delete(ColumnFamily.META, KEY)
-        : new StorageBatch().put(ColumnFamily.META, KEY, row);
+    return FEATURES.set(new StorageBatch(), features.isEmpty() ? null : row);
   }
 }

@@ -42,7 +42,7 @@ public final class StoreFormat {
 
   /** Returns the key of the row, which is the same in every version. */
   public static byte[] key() {
-    return StoreMeta.ascii("format");
+    return StoreMeta.formatKey();
   }
 
   static byte[] row(int version) {
@@ -51,6 +51,6 @@ public final class StoreFormat {
 
   /** Reads the row, or returns 0 if it is missing. Throws {@code STORAGE_CORRUPTED}. */
   public static int versionIn(byte @Nullable [] row) {
-    return row == null ? 0 : StoreMeta.fields("format", row, Integer.BYTES).getInt();
+    return StoreMeta.formatIn(row);
   }
 }

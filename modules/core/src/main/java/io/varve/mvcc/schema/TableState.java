@@ -1,10 +1,12 @@
 package io.varve.mvcc.schema;
 
+import io.varve.mvcc.table.MetaRow;
 import io.varve.model.StoreErrors;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedRowWriter;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -48,7 +50,7 @@ public record TableState(long flushed, long keys) {
   }
 
   public byte[] encode() {
-    return StoreMeta.longs(flushed, keys);
+    return MetaRow.longs(flushed, keys);
   }
 
   /** Adds the row to an ingestion, after all other rows. */

@@ -3,7 +3,12 @@ package io.varve.mvcc.schema;
 import io.varve.log.LogRecord;
 import io.varve.memtable.AppendOnlyList;
 import io.varve.memtable.MemTable;
-import io.varve.storage.ColumnFamily;
+import io.varve.model.api.StoreException;
+import io.varve.mvcc.table.Flush;
+import io.varve.mvcc.table.MetaRow;
+import io.varve.mvcc.table.Recovery;
+import io.varve.mvcc.table.Sweep;
+import io.varve.mvcc.table.Table;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
@@ -23,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe: it keeps no state of its own. One thread at a time may write.
  */
-public record TimeIndex(StorageService storage) {
-  private static final byte[] PREFIX = StoreMeta.ascii("time/");
-  private static final byte[] THINNED_KEY = StoreMeta.ascii("time-thinned");
+public record TimeIndex(StorageService storage) implements Table {
+  private static final MetaRow SECONDS = new MetaRow("time/");
+  private static final MetaRow THINNED = new MetaRow("time-thinned");
 
   private static final long MS_PER_SECOND = 1000;
 
@@ -33,6 +38,21 @@ public record TimeIndex(StorageService storage) {
   public record Row(long second, TimeIndexRow commits) {
     long timeOf(long revision) {
       return second * MS_PER_SECOND + commits.millisecondOf(revision);
+    }
+  }
+
+  @Override
+  public void addRows(Flush flush) {
+    flush.addHistory(rows -> addFlushed(rows, flush.memTables().oldestFirst()));
+  }
+
+  /** Removes the times of lost commits, which an unfinished flush may have written. */
+  @Override
+  public void recover(Recovery recovery) {
+    if (recovery.isWritable() && recovery.lost() != null) {
+      StorageBatch rows = new StorageBatch();
+      var _ = removeAbove(rows, recovery.recovered());
+      rows.writeTo(storage);
     }
   }
 
@@ -44,7 +64,7 @@ public record TimeIndex(StorageService storage) {
    * the clock was set back while the log was lost, and such a commit gets the time of its
    * predecessor.
    */
-  public void addFlushed(StorageBatch rows, List<MemTable> oldestFirst) {
+  void addFlushed(StorageBatch rows, List<MemTable> oldestFirst) {
     Row row = removeAbove(rows, oldestFirst.getFirst().records().get(0).previous());
     long timeMs = row == null ? 0 : row.timeOf(row.commits().lastRevision());
     for (MemTable memTable : oldestFirst) {
@@ -68,7 +88,7 @@ public record TimeIndex(StorageService storage) {
    * Returns the newest row that is left, or null.
    */
   public @Nullable Row removeAbove(StorageBatch rows, long revision) {
-    try (StorageIterator found = storage.iterate(ColumnFamily.META, PREFIX)) {
+    try (StorageIterator found = SECONDS.iterate(storage)) {
       found.seekForPrev(key(Long.MAX_VALUE));
       Row row = row(found);
       while (row != null && row.commits().lastRevision() > revision) {
@@ -79,7 +99,7 @@ public record TimeIndex(StorageService storage) {
           put(rows, row);
           return row;
         }
-        rows.delete(ColumnFamily.META, key(row.second()));
+        SECONDS.delete(rows, key(row.second()));
         row = before;
       }
       return row;
@@ -88,9 +108,9 @@ public record TimeIndex(StorageService storage) {
 
   /** The newest revision in the index; 0 if there is none. Its row is never removed by prune. */
   public long lastRevision() {
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META, PREFIX)) {
+    try (StorageIterator rows = SECONDS.iterate(storage)) {
       rows.seekForPrev(key(Long.MAX_VALUE));
-      return isOnRow(rows) ? lastRevision(rows) : 0;
+      return rows.valid() ? lastRevision(rows) : 0;
     }
   }
 
@@ -98,7 +118,7 @@ public record TimeIndex(StorageService storage) {
   public void extendTo(StorageBatch rows, long revision, long nowMs) {
     long timeMs = Math.max(nowMs, timeOf(lastRevision()));
     long second = timeMs / MS_PER_SECOND;
-    byte[] known = storage.get(ColumnFamily.META, key(second));
+    byte[] known = SECONDS.get(storage, key(second));
     TimeIndexRow commits = known == null ? new TimeIndexRow() : TimeIndexRow.decode(known);
     commits.add((int) (timeMs % MS_PER_SECOND), revision);
     put(rows, new Row(second, commits));
@@ -106,7 +126,7 @@ public record TimeIndex(StorageService storage) {
 
   private static void put(StorageBatch rows, @Nullable Row row) {
     if (row != null) {
-      rows.put(ColumnFamily.META, key(row.second()), row.commits().encode());
+      SECONDS.put(rows, key(row.second()), row.commits().encode());
     }
   }
 
@@ -120,9 +140,9 @@ public record TimeIndex(StorageService storage) {
       return 0; // its row would sort above all others
     }
     long second = timeMs / MS_PER_SECOND;
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META, PREFIX)) {
+    try (StorageIterator rows = SECONDS.iterate(storage)) {
       rows.seekForPrev(key(second));
-      if (isOnRow(rows) && second(rows) == second) {
+      if (rows.valid() && second(rows) == second) {
         int millisecond = (int) (timeMs % MS_PER_SECOND);
         long last = TimeIndexRow.decode(rows.value()).lastRevisionAt(millisecond);
         if (last != 0) {
@@ -130,7 +150,7 @@ public record TimeIndex(StorageService storage) {
         }
         rows.prev();
       }
-      return isOnRow(rows) ? lastRevision(rows) : 0;
+      return rows.valid() ? lastRevision(rows) : 0;
     }
   }
 
@@ -143,7 +163,7 @@ public record TimeIndex(StorageService storage) {
 
   /** Begins to look up commit times in the index as it is now. */
   public Search search() {
-    return new Search(storage.iterate(ColumnFamily.META, PREFIX));
+    return new Search(SECONDS.iterate(storage));
   }
 
   /**
@@ -176,7 +196,7 @@ public record TimeIndex(StorageService storage) {
     private void find(long revision) {
       if (found == null) {
         rows.seekForPrev(key(Long.MAX_VALUE));
-        if (!isOnRow(rows) || lastRevision(rows) < revision) {
+        if (!rows.valid() || lastRevision(rows) < revision) {
           return;
         }
       }
@@ -186,7 +206,7 @@ public record TimeIndex(StorageService storage) {
       while (low < high) {
         long middle = Math.max((low + high) >>> 1, high - step);
         rows.seekForPrev(key(middle));
-        if (isOnRow(rows) && lastRevision(rows) >= revision) {
+        if (rows.valid() && lastRevision(rows) >= revision) {
           high = second(rows);
           step *= 2;
         } else {
@@ -196,7 +216,7 @@ public record TimeIndex(StorageService storage) {
       rows.seek(key(high));
       found = row(rows);
       rows.prev();
-      lastBeforeFound = isOnRow(rows) ? lastRevision(rows) : 0;
+      lastBeforeFound = rows.valid() ? lastRevision(rows) : 0;
     }
 
     @Override
@@ -206,29 +226,32 @@ public record TimeIndex(StorageService storage) {
   }
 
   /**
-   * Removes the milliseconds in which {@code kept} has no revision, from the rows of {@code
-   * fromSecond} and later. The first millisecond of the index is kept, because a later time would
-   * otherwise resolve to the empty store. The last row below {@code belowRevision} and all later
-   * rows are kept too.
-   *
-   * @return the second to continue from after {@code maxRows} rows, or 0 at the end
+   * Removes the milliseconds that have neither a commit with a version nor a boundary. The first
+   * millisecond of the index is kept, because a later time would otherwise resolve to the empty
+   * store. The last row below the end of the pass and all later rows are kept too. A position is a
+   * second.
    */
-  public long sweep(long fromSecond, long belowRevision, RevisionFilter kept, int maxRows) {
+  @Override
+  public long sweep(Sweep sweep, long fromSecond) {
+    Sweep.Revisions kept =
+        (above, upTo) ->
+            above == 0
+                || sweep.withVersions().hasAny(above, upTo)
+                || sweep.boundaries().hasAny(above, upTo);
     StorageBatch changed = new StorageBatch();
     long reached = 0;
     int read = 0;
-    try (StorageIterator rows = storage.iterate(ColumnFamily.META, PREFIX)) {
+    try (StorageIterator rows = SECONDS.iterate(storage)) {
       rows.seekForPrev(key(Math.max(0, fromSecond - 1)));
-      long previous = fromSecond > 0 && isOnRow(rows) ? lastRevision(rows) : 0;
+      long previous = fromSecond > 0 && rows.valid() ? lastRevision(rows) : 0;
       rows.seek(key(fromSecond));
-      for (Row row = row(rows); row != null && read < maxRows; row = row(rows), read++) {
+      for (Row row = row(rows); row != null && read < sweep.maxRows(); row = row(rows), read++) {
         rows.next();
-        if (!isOnRow(rows) || lastRevision(rows) >= belowRevision) {
+        if (!rows.valid() || lastRevision(rows) >= sweep.below()) {
           break;
         }
         long last = row.commits().lastRevision();
-        if (row.commits()
-            .retain(previous, (above, upTo) -> above == 0 || kept.hasAny(above, upTo))) {
+        if (row.commits().retain(previous, kept)) {
           replace(changed, row);
         }
         previous = last;
@@ -237,25 +260,17 @@ public record TimeIndex(StorageService storage) {
     }
     if (!changed.isEmpty()) {
       long thinnedTo = Math.max(thinnedTo(), reached);
-      storage.write(changed.put(ColumnFamily.META, THINNED_KEY, StoreMeta.longs(thinnedTo)));
+      storage.write(THINNED.set(changed, MetaRow.longs(thinnedTo)));
     }
-    return read == maxRows ? reached : 0;
+    return read == sweep.maxRows() ? reached : 0;
   }
 
   private static void replace(StorageBatch rows, Row row) {
     if (row.commits().isEmpty()) {
-      rows.delete(ColumnFamily.META, key(row.second()));
+      SECONDS.delete(rows, key(row.second()));
     } else {
       put(rows, row);
     }
-  }
-
-  /** A set of revisions. */
-  public interface RevisionFilter {
-    /**
-     * Whether the set contains a revision above the first argument and up to the second argument.
-     */
-    boolean hasAny(long above, long upTo);
   }
 
   /**
@@ -263,27 +278,26 @@ public record TimeIndex(StorageService storage) {
    * no such second.
    */
   public long thinnedTo() {
-    byte[] row = storage.get(ColumnFamily.META, THINNED_KEY);
-    return row == null ? 0 : StoreMeta.fields("time-thinned", row, Long.BYTES).getLong();
+    return THINNED.getLong(storage);
   }
 
   private static byte[] key(long second) {
-    return StoreMeta.numbered(PREFIX, second);
-  }
-
-  private static boolean isOnRow(StorageIterator rows) {
-    return StoreMeta.hasPrefix(rows, PREFIX);
+    return SECONDS.key(second);
   }
 
   private static long second(StorageIterator rows) {
-    return StoreMeta.numberAfter(PREFIX, rows.key());
+    return SECONDS.numberIn(rows.key());
+  }
+
+  static StoreException damaged(Throwable cause) {
+    return SECONDS.damaged(cause);
   }
 
   private static long lastRevision(StorageIterator rows) {
-    return StoreMeta.fields("time", rows.value(Long.BYTES), Long.BYTES).getLong();
+    return SECONDS.longOf(rows.value(Long.BYTES));
   }
 
   private static @Nullable Row row(StorageIterator rows) {
-    return isOnRow(rows) ? new Row(second(rows), TimeIndexRow.decode(rows.value())) : null;
+    return rows.valid() ? new Row(second(rows), TimeIndexRow.decode(rows.value())) : null;
   }
 }

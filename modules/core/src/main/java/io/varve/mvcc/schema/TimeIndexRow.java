@@ -2,6 +2,7 @@ package io.varve.mvcc.schema;
 
 import io.varve.log.codec.Varints;
 import io.varve.model.Revision;
+import io.varve.mvcc.table.Sweep;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -52,7 +53,7 @@ final class TimeIndexRow {
       second.milliseconds.add(new Millisecond(UNKNOWN, revision));
       return second;
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      throw StoreMeta.damaged("time", e);
+      throw TimeIndex.damaged(e);
     }
   }
 
@@ -105,7 +106,7 @@ final class TimeIndexRow {
    * Removes the milliseconds in which {@code kept} has no revision, and returns whether any
    * millisecond was removed. {@code previous} is the last revision before this second.
    */
-  boolean retain(long previous, TimeIndex.RevisionFilter kept) {
+  boolean retain(long previous, Sweep.Revisions kept) {
     int before = milliseconds.size();
     long above = previous;
     for (Iterator<Millisecond> all = milliseconds.descendingIterator(); all.hasNext(); ) {

@@ -6,8 +6,8 @@ import io.varve.memtable.MemTable;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.coordination.CoordinationTable;
 import io.varve.mvcc.read.Snapshot;
-import io.varve.mvcc.schema.CoordinationTable;
 import java.util.Arrays;
 import java.util.function.ObjLongConsumer;
 

@@ -10,7 +10,7 @@ import io.varve.model.Key;
 import io.varve.model.KeyRanges;
 import io.varve.model.Value;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.schema.CoordinationTable;
+import io.varve.mvcc.coordination.CoordinationTable;
 import io.varve.mvcc.schema.CurrentRow;
 import java.util.ArrayList;
 import java.util.Iterator;

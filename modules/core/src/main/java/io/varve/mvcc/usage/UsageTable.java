@@ -2,7 +2,7 @@ package io.varve.mvcc.usage;
 
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.mvcc.schema.CoordinationTable;
+import io.varve.mvcc.coordination.CoordinationTable;
 import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;

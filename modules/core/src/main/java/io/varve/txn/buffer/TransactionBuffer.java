@@ -7,7 +7,7 @@ import io.varve.model.KeyRanges;
 import io.varve.model.RevisionKey;
 import io.varve.model.TransactionErrors;
 import io.varve.model.Value;
-import io.varve.mvcc.schema.Expiry;
+import io.varve.mvcc.expiry.Expiry;
 import io.varve.txn.coordination.CoordinationStep;
 import io.varve.txn.options.TransactionLimits;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.TransactionErrors;
 import io.varve.model.api.StoreException;
-import io.varve.mvcc.schema.Expiry;
+import io.varve.mvcc.expiry.Expiry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import io.varve.log.Write;
 import io.varve.log.codec.FieldWriter;
 import io.varve.model.Key;
 import io.varve.model.Value;
-import io.varve.mvcc.schema.CoordinationTable;
+import io.varve.mvcc.coordination.CoordinationTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

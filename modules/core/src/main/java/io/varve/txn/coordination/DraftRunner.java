@@ -13,7 +13,7 @@ import io.varve.model.capacity.HeapShare;
 import io.varve.model.capacity.TableUsage;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.schema.CoordinationTable;
+import io.varve.mvcc.coordination.CoordinationTable;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

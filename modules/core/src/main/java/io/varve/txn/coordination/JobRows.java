@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.log.codec.FieldWriter;
 import io.varve.model.Key;
 import io.varve.model.StoreErrors;
-import io.varve.mvcc.schema.CoordinationTable;
+import io.varve.mvcc.coordination.CoordinationTable;
 import java.util.List;
 import java.util.Optional;
 

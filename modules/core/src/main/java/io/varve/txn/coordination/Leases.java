@@ -8,7 +8,7 @@ import io.varve.model.StoreId;
 import io.varve.model.capacity.CallerQuota;
 import io.varve.model.capacity.DeadlineTable;
 import io.varve.model.capacity.DeadlineTable.Deadline;
-import io.varve.mvcc.schema.CoordinationTable;
+import io.varve.mvcc.coordination.CoordinationTable;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.varve.txn.coordination;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Value;
-import io.varve.mvcc.schema.CoordinationTable;
+import io.varve.mvcc.coordination.CoordinationTable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;

@@ -2,7 +2,7 @@ package io.varve.txn.coordination;
 
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.mvcc.schema.CoordinationTable;
+import io.varve.mvcc.coordination.CoordinationTable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

@@ -15,7 +15,7 @@ import io.varve.model.capacity.CallerShare;
 import io.varve.model.capacity.IdempotencyAccount;
 import io.varve.model.capacity.TableUsage;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.schema.IdempotencyTable;
+import io.varve.mvcc.idempotency.IdempotencyTable;
 import io.varve.txn.CommitResult;
 import io.varve.txn.IdempotentRequests;
 import io.varve.txn.ReadPoint;

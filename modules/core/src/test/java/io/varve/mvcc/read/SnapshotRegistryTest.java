@@ -12,7 +12,8 @@ import io.varve.model.StoreFailure;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.model.history.SafePoints;
-import io.varve.mvcc.gc.GcSafePoint;
+import io.varve.mvcc.prune.PruneSafePoint;
+import io.varve.mvcc.schema.SafePointTable;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests for {@link SnapshotRegistry} and {@link GcSafePoint}. */
+/** Tests for {@link SnapshotRegistry} and {@link PruneSafePoint}. */
 @Timeout(60)
 @Tag("race")
 final class SnapshotRegistryTest {
@@ -46,8 +47,8 @@ final class SnapshotRegistryTest {
     return registry.raise(ofAll(safePoint)).in(KeyRange.ALL);
   }
 
-  private GcSafePoint safePoint(StoreMeta meta) {
-    return new GcSafePoint(meta, registry);
+  private PruneSafePoint safePoint(StoreMeta meta) {
+    return new PruneSafePoint(meta.storage(), registry);
   }
 
   @Test
@@ -214,7 +215,7 @@ final class SnapshotRegistryTest {
 
     safePoint(meta).raise(ofAll(9), 10);
 
-    assertThat(meta.safePoints()).isEqualTo(ofAll(9));
+    assertThat(new SafePointTable(meta.storage()).read()).isEqualTo(ofAll(9));
     assertThat(registry.highestSafePoint()).isEqualTo(9);
   }
 
@@ -248,7 +249,7 @@ final class SnapshotRegistryTest {
 
   @Test
   void raise_aboveTheVisibleRevision_throws() {
-    GcSafePoint safePoint = safePoint(new StoreMeta(InMemoryStorageService.create()));
+    PruneSafePoint safePoint = safePoint(new StoreMeta(InMemoryStorageService.create()));
 
     assertThatIllegalStateException().isThrownBy(() -> safePoint.raise(ofAll(9), 8));
   }
@@ -256,11 +257,11 @@ final class SnapshotRegistryTest {
   @Test
   void raise_toALowerRevision_changesNothing() {
     StoreMeta meta = new StoreMeta(InMemoryStorageService.create());
-    GcSafePoint safePoint = safePoint(meta);
+    PruneSafePoint safePoint = safePoint(meta);
     safePoint.raise(ofAll(9), 10);
     safePoint.raise(ofAll(0), 10);
 
-    assertThat(meta.safePoints()).isEqualTo(ofAll(9));
+    assertThat(new SafePointTable(meta.storage()).read()).isEqualTo(ofAll(9));
     assertThat(registry.highestSafePoint()).isEqualTo(9);
   }
 }

@@ -1,26 +1,34 @@
 package io.varve.mvcc.schema;
 
+import java.util.concurrent.locks.ReentrantLock;
+import io.varve.commit.Watermarks;
+import io.varve.mvcc.table.Table;
+import io.varve.log.LogRecord;
+import io.varve.memtable.ImmutableMemTables;
+import io.varve.model.history.Retention;
+import io.varve.memtable.MemTables;
+import java.time.Duration;
+import io.varve.mvcc.table.Flush;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.log.LogRecord;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.api.ErrorCode;
-import io.varve.model.history.Hold;
-import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.SafePoints;
 import io.varve.model.status.LostRevisions;
+import io.varve.mvcc.prune.RetentionTable;
+import io.varve.mvcc.table.MetaRow;
+import io.varve.mvcc.table.Recovery;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -33,13 +41,33 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests for {@link StoreMeta}. The bytes are on disk: never change an expected value. */
 final class StoreMetaTest {
   private static final StoreId ID = StoreId.of(0xABCDEF);
-  private static final Hold HOLD =
-      new Hold("0000000000000001", new Revision(5), null, Instant.EPOCH, Instant.EPOCH);
 
   private final StorageService storage = InMemoryStorageService.create();
   private final StoreMeta meta = new StoreMeta(storage);
-  private final LostRevisionTable losses =
-      new LostRevisionTable(storage, () -> Instant.ofEpochMilli(2_000));
+  private final SafePointTable safePoints = new SafePointTable(storage);
+
+  private LostRevisionTable losses() {
+    return new LostRevisionTable(storage, () -> Instant.ofEpochMilli(2_000));
+  }
+
+  private void flush(Table table, LogRecord... records) {
+    var lock = new ReentrantLock();
+    var memTables = new MemTables(lock, 1 << 20);
+    lock.lock();
+    try {
+      List.of(records).forEach(memTables::apply);
+    } finally {
+      lock.unlock();
+    }
+    var _ = memTables.freeze();
+    var _ = Flush.writeRows(storage, List.of(table), new ImmutableMemTables(memTables.view().immutable()));
+  }
+
+  private void restore(StoreId id, LostRevisions gone, @Nullable String replacedLog) {
+    var rows = new StorageBatch();
+    meta.resetForRestore(rows, id, gone.above().value(), gone.upTo().value(), replacedLog);
+    storage.write(rows);
+  }
 
   @Test
   void openOrCreate_goldenBytes() {
@@ -87,8 +115,8 @@ final class StoreMetaTest {
     LostRevisions gone = new LostRevisions(new Revision(1), new Revision(1));
     assertThat(meta.lineageId()).isEqualTo(ID);
 
-    meta.resetForRestore(StoreId.of(1), gone, 0, HOLD, null);
-    meta.resetForRestore(StoreId.of(2), gone, 0, HOLD, null);
+    restore(StoreId.of(1), gone, null);
+    restore(StoreId.of(2), gone, null);
 
     assertThat(meta.lineageId()).isEqualTo(ID);
     assertThat(meta.openOrCreate(StoreId.of(3), StoreFormat.NEWEST)).isEqualTo(StoreId.of(2));
@@ -100,7 +128,7 @@ final class StoreMetaTest {
     assertThat(meta.restoredRevision()).isNull();
 
     var gone = new LostRevisions(new Revision(5), new Revision(9));
-    meta.resetForRestore(StoreId.of(1), gone, 0, HOLD, null);
+    restore(StoreId.of(1), gone, null);
 
     assertThat(meta.restoredRevision()).isEqualTo(new Revision(5));
     assertThat(storage.get(ColumnFamily.META, text("restored")))
@@ -114,27 +142,25 @@ final class StoreMetaTest {
     meta.markLogCreated(new StoreMeta.LogRow(7, false));
     LostRevisions gone = new LostRevisions(new Revision(5), new Revision(5));
 
-    meta.resetForRestore(StoreId.of(1), gone, 0, HOLD, "0000000000abcdef-0000000000000007");
+    restore(StoreId.of(1), gone, "0000000000abcdef-0000000000000007");
 
     assertThat(meta.log()).isEqualTo(new StoreMeta.LogRow(1, false));
     assertThat(meta.replacedLog()).isEqualTo("0000000000abcdef-0000000000000007");
     meta.deleteReplacedLog();
     assertThat(meta.replacedLog()).isNull();
-    meta.resetForRestore(StoreId.of(2), gone, 0, HOLD, "x");
-    meta.resetForRestore(StoreId.of(3), gone, 0, HOLD, null);
+    restore(StoreId.of(2), gone, "x");
+    restore(StoreId.of(3), gone, null);
     assertThat(meta.replacedLog()).isNull();
   }
 
   @Test
   void singleRows_goldenBytes() {
     meta.writeCeiling(new StoreMeta.Ceiling(258, true));
-    meta.writeSafePoints(SafePoints.NONE.raise(KeyRange.prefix(Key.of("a")), 259));
-    meta.write(
-        meta.putStates(
-            new StorageBatch(),
-            List.of(
-                new LogRecord.RetentionChange(1, 0, 0, new Retention(10, Duration.ofMinutes(5))),
-                new LogRecord.SafePointChange(2, 1, 0, 1))));
+    safePoints.write(SafePoints.NONE.raise(KeyRange.prefix(Key.of("a")), 259));
+    flush(
+        new RetentionTable(storage, new Watermarks()),
+        new LogRecord.RetentionChange(1, 0, 0, new Retention(10, Duration.ofMinutes(5))),
+        new LogRecord.SafePointChange(2, 1, 0, 1));
 
     assertThat(rows())
         .containsExactly(
@@ -143,8 +169,8 @@ final class StoreMetaTest {
             "retention-state=" + "0b000000" + "00" + "01000001" + "00",
             "safe-points=03" + "00016100" + "016101628302" + "01620000");
     assertThat(meta.ceiling()).isEqualTo(new StoreMeta.Ceiling(258, true));
-    assertThat(meta.safePoints().exactAt(258).ranges()).hasSize(2);
-    assertThat(meta.retention().policy())
+    assertThat(safePoints.read().exactAt(258).ranges()).hasSize(2);
+    assertThat(RetentionTable.read(storage).policy())
         .as("the former default of keep-age counts as not set")
         .isEqualTo(new RetentionPolicy(10, null, null, null));
   }
@@ -152,19 +178,18 @@ final class StoreMetaTest {
   @Test
   void singleRows_absent() {
     assertThat(meta.ceiling()).isEqualTo(new StoreMeta.Ceiling(0, false));
-    assertThat(meta.safePoints()).isEqualTo(SafePoints.NONE);
-    assertThat(meta.retention().policy()).isEqualTo(RetentionPolicy.DEFAULTS);
-    losses.load();
-    assertThat(losses.ranges()).isEmpty();
+    assertThat(safePoints.read()).isEqualTo(SafePoints.NONE);
+    assertThat(RetentionTable.read(storage).policy()).isEqualTo(RetentionPolicy.DEFAULTS);
+    assertThat(losses().ranges()).isEmpty();
     assertThat(meta.replacedLog()).isNull();
   }
 
   @Test
   void safePoints_raisedByAnOlderProgram_applyToAllKeys() {
-    meta.writeSafePoints(SafePoints.NONE.raise(KeyRange.prefix(Key.of("a")), 5));
-    write(text("pruned-to"), StoreMeta.longs(6));
+    safePoints.write(SafePoints.NONE.raise(KeyRange.prefix(Key.of("a")), 5));
+    write(text("pruned-to"), MetaRow.longs(6));
 
-    assertThat(meta.safePoints()).isEqualTo(SafePoints.NONE.raise(KeyRange.ALL, 6));
+    assertThat(safePoints.read()).isEqualTo(SafePoints.NONE.raise(KeyRange.ALL, 6));
   }
 
   @Test
@@ -172,18 +197,17 @@ final class StoreMetaTest {
     LostRevisions first = new LostRevisions(new Revision(5), new Revision(16));
     LostRevisions second = new LostRevisions(new Revision(20), new Revision(32));
     storage.write(LostRevisionTable.put(new StorageBatch(), first, 1_000));
-    losses.closeNewLosses();
-    losses.add(second);
-    losses.add(first); // known already
+    assertThat(rows()).contains("lost-times/0000000000000005=00000000000003e87fffffffffffffff");
+    losses().recover(new Recovery(20, second, false, true, false));
+    losses().recover(new Recovery(5, first, false, true, false)); // known already
 
     assertThat(rows())
         .containsExactly(
             "lost-times/0000000000000005=00000000000003e800000000000007d0",
-            "lost-times/0000000000000014=00000000000000007fffffffffffffff",
+            "lost-times/0000000000000014=000000000000000000000000000007d0",
             "lost/0000000000000005=0000000000000010",
             "lost/0000000000000014=0000000000000020");
-    losses.load();
-    assertThat(losses.ranges()).containsExactly(first, second);
+    assertThat(losses().ranges()).containsExactly(first, second);
   }
 
   @ParameterizedTest
@@ -208,9 +232,9 @@ final class StoreMetaTest {
     return switch (name) {
       case "format" -> new StoreFormat(meta);
       case "ceiling" -> meta.ceiling();
-      case "retention-state" -> meta.retention();
+      case "retention-state" -> RetentionTable.read(storage);
       case "log" -> meta.log();
-      default -> meta.safePoints();
+      default -> safePoints.read();
     };
   }
 
@@ -227,7 +251,7 @@ final class StoreMetaTest {
   void read_damagedNumberedRows() {
     write(text("lost/1234567"), hex("0000000000000010"));
 
-    StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, losses::load);
+    StoreFailure.expect(ErrorCode.STORAGE_CORRUPTED, this::losses);
   }
 
   private void write(byte[] key, byte[] value) {

@@ -8,6 +8,7 @@ import io.varve.memtable.TestMemTables;
 import io.varve.model.StoreFailure;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.history.Provenance;
+import io.varve.mvcc.table.Sweep;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageBatch;
@@ -197,7 +198,7 @@ final class TimeIndexTest {
     flush(commit(7, 4_100), commit(8, 4_200));
     flush(commit(9, 5_100), commit(10, 5_200));
 
-    assertThat(index.sweep(0, 10, (above, upTo) -> above < 3 && upTo >= 3, ALL)).isZero();
+    assertThat(sweep(0, 10, (above, upTo) -> above < 3 && upTo >= 3, ALL)).isZero();
 
     assertThat(revisionsAt(1_099, 1_200, 2_100, 3_999, 4_100, 4_200))
         .containsExactly(0L, 1L, 3L, 3L, 7L, 8L);
@@ -211,21 +212,21 @@ final class TimeIndexTest {
       flush(commit(second, second * 1_000));
     }
 
-    long next = index.sweep(0, 99, (_, _) -> false, 3);
+    long next = sweep(0, 99, (_, _) -> false, 3);
     assertThat(revisionsAt(3_000, 4_000)).containsExactly(1L, 4L);
 
-    assertThat(index.sweep(next, 99, (_, _) -> false, 3)).isZero();
+    assertThat(sweep(next, 99, (_, _) -> false, 3)).isZero();
     assertThat(revisionsAt(5_000, 6_000)).as("the last row stays").containsExactly(1L, 6L);
   }
 
   @Test
   void sweep_nothingToDo_writesNothing() {
-    assertThat(index.sweep(0, 9, (_, _) -> false, ALL)).isZero();
+    assertThat(sweep(0, 9, (_, _) -> false, ALL)).isZero();
     flush(commit(1, 1_100), commit(2, 2_200), commit(3, 3_300));
     List<String> before = rows();
 
-    assertThat(index.sweep(0, 3, (_, _) -> false, ALL)).isZero();
-    assertThat(index.sweep(0, 9, (_, _) -> true, ALL)).isZero();
+    assertThat(sweep(0, 3, (_, _) -> false, ALL)).isZero();
+    assertThat(sweep(0, 9, (_, _) -> true, ALL)).isZero();
 
     assertThat(rows()).isEqualTo(before);
   }
@@ -311,5 +312,9 @@ final class TimeIndexTest {
 
   private static byte[] text(String text) {
     return text.getBytes(StandardCharsets.US_ASCII);
+  }
+
+  private long sweep(long fromSecond, long below, Sweep.Revisions kept, int maxRows) {
+    return index.sweep(new Sweep(0, below, kept, (_, _) -> false, maxRows), fromSecond);
   }
 }

@@ -14,7 +14,7 @@ import io.varve.model.history.Retention;
 import io.varve.model.status.LostRevisions;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.gc.PruneRequest;
+import io.varve.mvcc.prune.PruneRequest;
 import io.varve.storage.rocksdb.NoLeaks;
 import io.varve.txn.Executed;
 import io.varve.txn.ReadPoint;

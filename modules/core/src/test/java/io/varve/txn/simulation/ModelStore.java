@@ -17,7 +17,7 @@ import io.varve.model.history.RangeMap;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.SafePoints;
-import io.varve.mvcc.gc.PruneRule;
+import io.varve.mvcc.prune.PruneRule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
