@@ -10,9 +10,7 @@ import io.varve.memtable.PreparedWrites;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
-import io.varve.model.api.Durability;
 import io.varve.model.api.StoreException;
-import io.varve.model.history.Provenance;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.expiry.Expiry;
@@ -24,18 +22,13 @@ import io.varve.txn.buffer.TransactionBuffer;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.conflict.ConflictDetector;
 import io.varve.txn.conflict.ConflictKind;
-import io.varve.txn.conflict.HotKeys;
 import io.varve.txn.coordination.CoordinationCommit;
 import io.varve.txn.coordination.CoordinationStep;
-import io.varve.txn.coordination.Coordinator;
 import io.varve.txn.event.CommitPhase;
-import io.varve.txn.event.FailSafeListener;
-import io.varve.txn.event.TransactionListener;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,24 +45,17 @@ final class Committer implements AutoCloseable {
    *             if its keys are reserved: unlock, wait, and lock again (see KeyReservations)
    *   wait      until it is visible, when the caller asks for it
    */
-  private static final long RECORD_SYNCED_INTERVAL_MS = 1000;
-
   private final MvccStore store;
   private final CommitPipeline commits;
   private final ConflictDetector detector;
   private final TransactionSettings settings;
   private final WriteAdmission admission;
   private final LongSupplier nanoTime;
-  private final TransactionListener listener;
   private final LargeCommitLimiter large;
   private final RangeOwners owners;
   private final ReadTimeClock readClock;
   private final KeyReservations reservations;
-  private final HotKeys hotKeys;
-  private final Coordinator coordinator;
   private final HighestKeyCache highestKeys = new HighestKeyCache();
-  private final ScheduledExecutorService timer = timer("varve-log-sync");
-  private final ScheduledExecutorService commitMonitor = timer("varve-commit-watch");
 
   /** The error for commits that arrive after closing has begun; null before. */
   private volatile @Nullable Supplier<StoreException> refusal;
@@ -82,50 +68,21 @@ final class Committer implements AutoCloseable {
       TransactionSettings settings,
       WriteAdmission admission,
       LongSupplier nanoTime,
-      TransactionListener listener) {
+      ReadTimeClock readClock) {
     this.store = store;
     this.commits = store.commits();
     this.detector = new ConflictDetector(commits);
     this.settings = settings;
     this.admission = admission;
     this.nanoTime = nanoTime;
-    this.listener = new FailSafeListener(listener);
     this.large = new LargeCommitLimiter(settings.stallTimeout());
     this.owners = new RangeOwners(store, admission);
-    this.readClock = new ReadTimeClock(store.clock(), settings.commitTimeout());
+    this.readClock = readClock;
     this.reservations = new KeyReservations(readClock, settings.stallTimeout());
-    this.hotKeys = new HotKeys(nanoTime);
-    this.coordinator =
-        new Coordinator(store, this::commitAlone, settings.commitTimeout(), nanoTime);
-  }
-
-  Coordinator coordinator() {
-    return coordinator;
   }
 
   KeyReservations reservations() {
     return reservations;
-  }
-
-  ReadTimeClock readClock() {
-    return readClock;
-  }
-
-  /**
-   * Opens the state at {@code point}. If that state is pruned, the error is thrown by each read of
-   * a pruned range, and not by this method.
-   */
-  Snapshot snapshot(ReadPoint point) {
-    return switch (point) {
-      case ReadPoint.Latest _ -> readClock.snapshotNow(store::snapshot);
-      case ReadPoint.Stored _ -> store.snapshot();
-      case ReadPoint.AtRevision at ->
-          store.snapshotEvenIfPruned(at.revision()).asOf(at.readTimeMs());
-      case ReadPoint.AtTag tag ->
-          store.snapshotEvenIfPruned(store.tags().find(tag.name(), tag.range()).revision());
-      case ReadPoint.AtTime at ->
-          store.snapshotEvenIfPruned(at.time()).asOf(at.time().toEpochMilli());
-    };
   }
 
   RangeOwners owners() {
@@ -138,39 +95,20 @@ final class Committer implements AutoCloseable {
     commits.skipRevisionsUpTo(revision.value());
   }
 
-  HotKeys hotKeys() {
-    return hotKeys;
-  }
-
-  private static ScheduledExecutorService timer(String name) {
-    return Executors.newSingleThreadScheduledExecutor(
-        Thread.ofPlatform().name(name).daemon().factory());
-  }
-
-  void start() {
-    if (store.durability() == Durability.SYNC_ON_INTERVAL) {
-      every(settings.syncInterval().toMillis(), store::syncLog);
-    }
-    every(RECORD_SYNCED_INTERVAL_MS, store::recordSyncedRevision);
-    // On a timer of its own: the sync may hang for as long as the disk does.
-    long roundNanos =
-        Math.max(1, settings.commitTimeout().toNanos() / CommitPipeline.ROUNDS_TO_WAIT);
-    var _ =
-        commitMonitor.scheduleAtFixedRate(
-            commits::endRound, roundNanos, roundNanos, TimeUnit.NANOSECONDS);
+  /** Admits, prepares and orders a commit. The caller then waits for it, now or later. */
+  PendingCommit commit(CommitRequest request) {
+    return commit(new Attempt(request, _ -> null));
   }
 
   /**
-   * Runs {@code work} periodically until {@code work} throws an exception, after which the store
-   * refuses writes.
+   * Commits like {@link #commit(CommitRequest)}, together with rows of locks and queues.
+   *
+   * @param rows makes the rows, given the receiver of a step that is no longer possible
    */
-  private void every(long periodMs, Runnable work) {
-    var _ = timer.scheduleWithFixedDelay(work, periodMs, periodMs, TimeUnit.MILLISECONDS);
-  }
-
-  /** Admits, prepares and orders a commit. The caller then waits for it, now or later. */
-  PendingCommit commit(CommitRequest request) {
-    return commit(new Attempt(request, null));
+  PendingCommit commit(
+      CommitRequest request,
+      Function<Consumer<CoordinationStep>, @Nullable CoordinationCommit> rows) {
+    return commit(new Attempt(request, rows));
   }
 
   private PendingCommit commit(Attempt attempt) {
@@ -198,10 +136,9 @@ final class Committer implements AutoCloseable {
     }
   }
 
-  private void commitAlone(CoordinationCommit rows) {
-    var _ =
-        commit(new Attempt(CommitRequest.blind(WriteSet.NONE, List.of(), Provenance.NONE), rows))
-            .await();
+  /** Commits only rows of locks and queues, and waits until they are visible. */
+  void commitAlone(CoordinationCommit rows) {
+    var _ = commit(CommitRequest.blind(WriteSet.NONE, List.of(), null, null), _ -> rows).await();
   }
 
   private PreparedWrites prepare(CommitRequest request) {
@@ -250,16 +187,14 @@ final class Committer implements AutoCloseable {
     /** When the record was logged; 0 if not timed. Read once the ticket is settled. */
     private long loggedNanos;
 
-    Attempt(CommitRequest request, @Nullable CoordinationCommit alone) {
+    Attempt(
+        CommitRequest request,
+        Function<Consumer<CoordinationStep>, @Nullable CoordinationCommit> rows) {
       Snapshot read = request.snapshot();
       this.request = request;
       this.snapshot = read == null ? 0 : read.revision().value();
       this.checked = snapshot;
-      TransactionBuffer buffer = request.buffer();
-      this.coordination =
-          buffer == null || buffer.steps().isEmpty()
-              ? alone
-              : coordinator.commitOf(buffer.steps(), this::noteLost);
+      this.coordination = rows.apply(this::noteLost);
     }
 
     private void noteLost(CoordinationStep step) {
@@ -519,10 +454,6 @@ final class Committer implements AutoCloseable {
     commits.requireWritable();
   }
 
-  TransactionListener listener() {
-    return listener;
-  }
-
   /** Refuses new commits and waits for the commits that are already ordered. */
   @Override
   public void close() {
@@ -539,11 +470,6 @@ final class Committer implements AutoCloseable {
 
   private void close(Supplier<StoreException> refuse) {
     refusal = refuse;
-    try {
-      commits.awaitSettled();
-    } finally {
-      commitMonitor.close();
-      timer.close();
-    }
+    commits.awaitSettled();
   }
 }

@@ -27,6 +27,7 @@ import io.varve.txn.conflict.Conflict;
 import io.varve.txn.conflict.ConflictKind;
 import io.varve.txn.conflict.HotKeys;
 import io.varve.txn.coordination.Coordinator;
+import io.varve.txn.event.FailSafeListener;
 import io.varve.txn.event.TransactionListener;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionLimits;
@@ -58,7 +59,10 @@ public final class StoreTransactionManager implements AutoCloseable {
   private final MvccStore store;
   private final TransactionSettings settings;
   private final LongSupplier nanoTime;
+  private final ReadPoints reads;
   private final Committer committer;
+  private final CommitTimers timers = new CommitTimers();
+  private final TransactionHost host;
   private final MirroredRangeManager mirrors;
 
   /** The transactions of running closures. Each transaction ends when its closure ends. */
@@ -79,7 +83,16 @@ public final class StoreTransactionManager implements AutoCloseable {
     this.store = store;
     this.settings = settings;
     this.nanoTime = nanoTime;
-    this.committer = new Committer(store, settings, admission, nanoTime, listener);
+    var readClock = new ReadTimeClock(store.clock(), settings.commitTimeout());
+    this.reads = new ReadPoints(store, readClock);
+    this.committer = new Committer(store, settings, admission, nanoTime, readClock);
+    this.host =
+        new TransactionHost(
+            reads,
+            committer,
+            new Coordinator(store, committer::commitAlone, settings.commitTimeout(), nanoTime),
+            new HotKeys(nanoTime),
+            new FailSafeListener(listener));
     this.mirrors = new MirroredRangeManager(store, committer, settings.limits());
   }
 
@@ -95,7 +108,7 @@ public final class StoreTransactionManager implements AutoCloseable {
       TransactionListener listener) {
     StoreTransactionManager manager =
         new StoreTransactionManager(store, settings, nanoTime, admission, listener);
-    manager.committer.start();
+    manager.timers.start(store, settings);
     return manager;
   }
 
@@ -114,7 +127,7 @@ public final class StoreTransactionManager implements AutoCloseable {
           "revision", "Only a READ_ONLY transaction can read the past. Ask for READ_ONLY.");
     }
     Transaction transaction =
-        begin(held, options, () -> committer.snapshot(point).requireAnyExact(), open::remove);
+        begin(held, options, () -> reads.open(point).requireAnyExact(), open::remove);
     open.add(transaction);
     return transaction;
   }
@@ -136,7 +149,7 @@ public final class StoreTransactionManager implements AutoCloseable {
     Consumer<Transaction> leave = _ -> kind.decrementAndGet();
     try {
       return new Transaction(
-          options, settings.limits(), snapshot.get(), committer, nanoTime, leave.andThen(onEnd));
+          options, settings.limits(), snapshot.get(), host, nanoTime, leave.andThen(onEnd));
     } catch (RuntimeException e) {
       kind.decrementAndGet();
       throw e;
@@ -149,7 +162,7 @@ public final class StoreTransactionManager implements AutoCloseable {
    */
   public ReadPoint.AtRevision withoutExpired(Revision revision) {
     try (Snapshot then = store.snapshotEvenIfPruned(revision);
-        Snapshot now = committer.snapshot(ReadPoint.LATEST)) {
+        Snapshot now = reads.open(ReadPoint.LATEST)) {
       long timeMs = now.revision().equals(revision) ? Long.MAX_VALUE : then.commitTimeMs();
       return new ReadPoint.AtRevision(revision, Math.min(timeMs, now.readTimeMs()));
     }
@@ -170,11 +183,7 @@ public final class StoreTransactionManager implements AutoCloseable {
    */
   public <T> Executed<T> execute(
       TransactionOptions options, Function<WriteView, T> work, Requester<T> requester) {
-    return execute(
-        options,
-        () -> committer.readClock().snapshotNow(store::snapshotOfOrdered),
-        work,
-        requester);
+    return execute(options, reads::openOrdered, work, requester);
   }
 
   /**
@@ -289,7 +298,7 @@ public final class StoreTransactionManager implements AutoCloseable {
    * Runs {@code work} on one state. Throws REVISION_IN_FUTURE, REVISION_LOST or REVISION_PRUNED.
    */
   public <T extends @Nullable Object> T read(ReadPoint point, Function<ReadView, T> work) {
-    try (Snapshot snapshot = committer.snapshot(point)) {
+    try (Snapshot snapshot = reads.open(point)) {
       return work.apply(new SnapshotReadView(snapshot, settings.limits()));
     }
   }
@@ -299,8 +308,8 @@ public final class StoreTransactionManager implements AutoCloseable {
    * states, and MALFORMED_REQUEST if {@code from} is the later state.
    */
   public <T> T diff(ReadPoint from, ReadPoint to, Function<SnapshotDiff, T> work) {
-    try (Snapshot earlier = committer.snapshot(from);
-        Snapshot later = committer.snapshot(to)) {
+    try (Snapshot earlier = reads.open(from);
+        Snapshot later = reads.open(to)) {
       if (earlier.revision().value() > later.revision().value()) {
         throw HistoryErrors.invertedPeriod(
             "revision " + earlier.revision(), "revision " + later.revision());
@@ -335,7 +344,7 @@ public final class StoreTransactionManager implements AutoCloseable {
       Revision since,
       ScanOptions options,
       BiFunction<Revision, ChangePage, T> work) {
-    try (Snapshot snapshot = committer.snapshot(point)) {
+    try (Snapshot snapshot = reads.open(point)) {
       return work.apply(snapshot.revision(), snapshot.changes(range, since, options));
     }
   }
@@ -413,12 +422,12 @@ public final class StoreTransactionManager implements AutoCloseable {
 
   /** The keys that most transactions conflict on. */
   public HotKeys hotKeys() {
-    return committer.hotKeys();
+    return host.hotKeys();
   }
 
   /** The locks and queues of this store. */
   public Coordinator coordinator() {
-    return committer.coordinator();
+    return host.coordinator();
   }
 
   public int activeTransactions() {
@@ -482,7 +491,8 @@ public final class StoreTransactionManager implements AutoCloseable {
   public void close() {
     end(
         () -> {
-          try (store) {
+          try (store;
+              timers) {
             committer.close();
           }
         });
@@ -495,7 +505,7 @@ public final class StoreTransactionManager implements AutoCloseable {
   public void closeToBeReplaced(String reason) {
     end(
         () -> {
-          try {
+          try (timers) {
             committer.closeToBeReplaced(reason);
           } finally {
             store.closeToBeReplaced(reason);
@@ -510,7 +520,9 @@ public final class StoreTransactionManager implements AutoCloseable {
           try {
             store.abandon(reason);
           } finally {
-            committer.closeToBeReplaced(reason);
+            try (timers) {
+              committer.closeToBeReplaced(reason);
+            }
           }
         });
   }

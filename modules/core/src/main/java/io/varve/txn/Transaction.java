@@ -30,6 +30,7 @@ import io.varve.txn.append.GeneratedKeys;
 import io.varve.txn.buffer.OwnWritesScan;
 import io.varve.txn.buffer.TransactionBuffer;
 import io.varve.txn.conflict.Conflict;
+import io.varve.txn.coordination.CoordinationCommit;
 import io.varve.txn.coordination.CoordinationErrors;
 import io.varve.txn.coordination.CoordinationStep;
 import io.varve.txn.coordination.JobId;
@@ -61,7 +62,7 @@ public final class Transaction implements WriteView, AutoCloseable {
   private final TransactionLimits limits;
   private final Snapshot snapshot;
   private final TransactionBuffer buffer;
-  private final Committer committer;
+  private final TransactionHost host;
   private final LongSupplier nanoTime;
   private final long startNanos;
   private final boolean isTimed;
@@ -103,7 +104,7 @@ public final class Transaction implements WriteView, AutoCloseable {
       TransactionOptions options,
       TransactionLimits limits,
       Snapshot snapshot,
-      Committer committer,
+      TransactionHost host,
       LongSupplier nanoTime,
       Consumer<Transaction> onEnd) {
     this.options = options;
@@ -111,11 +112,11 @@ public final class Transaction implements WriteView, AutoCloseable {
     this.limits = limits;
     this.buffer = new TransactionBuffer(limits, options.isolation() == Isolation.SERIALIZABLE);
     this.snapshot = snapshot.reportingExpiries(buffer::dependOn);
-    this.committer = committer;
+    this.host = host;
     this.nanoTime = nanoTime;
     this.startNanos = nanoTime.getAsLong();
     this.onEnd = onEnd;
-    this.isTimed = committer.listener().begun();
+    this.isTimed = host.listener().begun();
   }
 
   public TransactionOptions options() {
@@ -319,7 +320,7 @@ public final class Transaction implements WriteView, AutoCloseable {
   public JobId enqueue(NewJob job) {
     limits.check(job.value());
     requireWritable();
-    JobId id = committer.coordinator().newJobId();
+    JobId id = host.coordinator().newJobId();
     buffer.add(new CoordinationStep.Add(id, job));
     return id;
   }
@@ -331,7 +332,7 @@ public final class Transaction implements WriteView, AutoCloseable {
     } else {
       requireActive();
     }
-    boolean isPossible = committer.coordinator().isPossible(step);
+    boolean isPossible = host.coordinator().isPossible(step);
     if (isPossible
         && step instanceof CoordinationStep.Fence fence
         && fence.token() > readRevision().value()
@@ -356,7 +357,7 @@ public final class Transaction implements WriteView, AutoCloseable {
     if (request.keys().ranges().stream().anyMatch(buffer::touches)) {
       throw new IllegalStateException("Cannot revert a range that this transaction has written.");
     }
-    OwnedRange owned = buffer.hasWrites() ? null : committer.owners().revertible();
+    OwnedRange owned = buffer.hasWrites() ? null : host.committer().owners().revertible();
     RevertPlan plan = new RevertPlan(limits, snapshot, request.options(), owned, meter);
     Revision target =
         switch (request) {
@@ -381,18 +382,18 @@ public final class Transaction implements WriteView, AutoCloseable {
   private Revision plan(RevertRequest.ToState request, RevertPlan plan) {
     KeyRange range = request.range();
     limits.check(range);
-    committer.owners().requireRevertible(range);
+    host.committer().owners().requireRevertible(range);
     if (request.target() instanceof ReadPoint.AtRevision named) {
       plan.requireOwnRevision(named.revision(), snapshot, range);
     }
     Revision unchangedSince = request.ifUnchangedSince();
     if (unchangedSince != null) {
-      try (Snapshot since = committer.snapshot(new ReadPoint.AtRevision(unchangedSince))) {
+      try (Snapshot since = host.reads().open(new ReadPoint.AtRevision(unchangedSince))) {
         plan.retained(request.keys(), new SnapshotDiff(since, snapshot))
             .forEach(part -> plan.requireUnchanged(since, snapshot, part));
       }
     }
-    try (Snapshot target = committer.snapshot(request.target())) {
+    try (Snapshot target = host.reads().open(request.target())) {
       target.requireRevertTarget();
       plan.retained(request.keys(), new SnapshotDiff(target, snapshot))
           .forEach(part -> plan.revertTo(target, snapshot, part));
@@ -404,7 +405,7 @@ public final class Transaction implements WriteView, AutoCloseable {
 
   /** Returns the revision before the commit. */
   private Revision plan(RevertRequest.OfCommit request, RevertPlan plan) {
-    try (Snapshot after = committer.snapshot(new ReadPoint.AtRevision(request.commit()));
+    try (Snapshot after = host.reads().open(new ReadPoint.AtRevision(request.commit()));
         Snapshot before = after.previous()) {
       plan.retained(request.keys(), new SnapshotDiff(before, after))
           .forEach(range -> plan.undoCommit(before, after, snapshot, range));
@@ -476,10 +477,10 @@ public final class Transaction implements WriteView, AutoCloseable {
       var request =
           new CommitRequest(
               writes, records, provenance, buffer, snapshot, owner, phases, reservation);
-      return committer.commit(request).await();
+      return host.committer().commit(request, this::coordinationRows).await();
     }
     if (buffer.hasWrites()) { // deletes of missing keys conflict as writes do
-      List<Conflict> found = committer.conflicts(buffer, read);
+      List<Conflict> found = host.committer().conflicts(buffer, read);
       if (!found.isEmpty()) {
         return new CommitResult.Conflicted(found);
       }
@@ -489,9 +490,13 @@ public final class Transaction implements WriteView, AutoCloseable {
       var request =
           CommitRequest.blind(
               WriteSet.NONE, records, new Provenance(options.id(), options.label(), null));
-      var _ = committer.commit(request).await();
+      var _ = host.committer().commit(request).await();
     }
     return new CommitResult.Committed(snapshot.revision(), false);
+  }
+
+  private @Nullable CoordinationCommit coordinationRows(Consumer<CoordinationStep> refused) {
+    return buffer.steps().isEmpty() ? null : host.coordinator().commitOf(buffer.steps(), refused);
   }
 
   /**
@@ -643,10 +648,9 @@ public final class Transaction implements WriteView, AutoCloseable {
     snapshot.close();
     onEnd.accept(this);
     if (!conflicts.isEmpty()) {
-      committer.hotKeys().note(conflicts);
+      host.hotKeys().note(conflicts);
     }
-    committer
-        .listener()
+    host.listener()
         .ended(
             new TransactionEnd(
                 options,

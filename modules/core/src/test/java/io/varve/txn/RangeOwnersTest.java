@@ -15,7 +15,6 @@ import io.varve.model.api.ErrorCode;
 import io.varve.model.history.Provenance;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.txn.event.PhaseTimes;
-import io.varve.txn.event.TransactionListener;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -55,7 +54,8 @@ final class RangeOwnersTest {
                 TransactionFixture.SETTINGS,
                 admission,
                 () -> 0,
-                TransactionListener.NONE)) {
+                new ReadTimeClock(
+                    fixture.store.clock(), TransactionFixture.SETTINGS.commitTimeout()))) {
       AtomicInteger clockReads = new AtomicInteger();
       PhaseTimes phases =
           PhaseTimes.start(
