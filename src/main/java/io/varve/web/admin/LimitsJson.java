@@ -1,8 +1,8 @@
 package io.varve.web.admin;
 
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.varve.model.history.HoldLimits;
 import io.varve.model.ownership.OwnedRange;
+import io.varve.mvcc.holds.HoldLimits;
 import io.varve.txn.interactive.RegistrySettings;
 import io.varve.txn.options.TransactionLimits;
 import io.varve.web.data.write.StoredResponse;

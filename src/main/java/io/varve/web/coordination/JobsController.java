@@ -2,8 +2,8 @@ package io.varve.web.coordination;
 
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.api.ErrorCode;
+import io.varve.mvcc.coordination.JobId;
 import io.varve.txn.coordination.CoordinationStep;
-import io.varve.txn.coordination.JobId;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.ops.OperationResult;
 import io.varve.txn.options.TransactionOptions;

@@ -1,14 +1,14 @@
 package io.varve.web.coordination;
 
 import io.swagger.v3.oas.annotations.media.Schema;
+import io.varve.mvcc.coordination.Job;
+import io.varve.mvcc.coordination.JobId;
+import io.varve.mvcc.coordination.JobState;
+import io.varve.mvcc.coordination.QueueCounts;
+import io.varve.mvcc.coordination.ResourceName;
 import io.varve.txn.coordination.CoordinationStep;
-import io.varve.txn.coordination.Job;
-import io.varve.txn.coordination.JobId;
-import io.varve.txn.coordination.JobState;
-import io.varve.txn.coordination.QueueCounts;
 import io.varve.txn.coordination.Queues;
 import io.varve.txn.coordination.Redelivery;
-import io.varve.txn.coordination.ResourceName;
 import io.varve.txn.ops.Operation;
 import io.varve.web.data.TxnRequest;
 import io.varve.web.json.Bytes;

@@ -2,10 +2,10 @@ package io.varve.web.data;
 
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.varve.model.StoreErrors;
+import io.varve.mvcc.coordination.ResourceName;
 import io.varve.txn.coordination.CoordinationStep;
 import io.varve.txn.coordination.NewJob;
 import io.varve.txn.coordination.Receipt;
-import io.varve.txn.coordination.ResourceName;
 import io.varve.txn.ops.Operation;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.json.Bytes;

@@ -2,7 +2,7 @@ package io.varve.web.idempotency;
 
 import io.varve.model.IdempotencyId;
 import io.varve.model.StoreErrors;
-import io.varve.model.TransactionErrors;
+import io.varve.mvcc.idempotency.IdempotencyErrors;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +73,7 @@ public record CallId(ClientId client, int slot, long sequence) {
   public void requireUnexpired(long nowMs, Duration maxTtl) {
     if (client.expiresAtMs() <= nowMs
         || client.expiresAtMs() - nowMs - MARGIN_MS > maxTtl.toMillis()) {
-      throw TransactionErrors.clientExpired();
+      throw IdempotencyErrors.clientExpired();
     }
   }
 }

@@ -8,18 +8,21 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.LimitErrors;
-import io.varve.model.MirrorErrors;
 import io.varve.model.MirroredRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
+import io.varve.model.ownership.OwnedRange;
+import io.varve.mvcc.coordination.CoordinationErrors;
+import io.varve.mvcc.coordination.JobId;
+import io.varve.mvcc.coordination.ResourceName;
+import io.varve.mvcc.holds.HoldErrors;
+import io.varve.mvcc.idempotency.IdempotencyErrors;
+import io.varve.mvcc.mirror.MirrorErrors;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.conflict.ConflictKind;
-import io.varve.txn.coordination.CoordinationErrors;
-import io.varve.txn.coordination.JobId;
-import io.varve.txn.coordination.ResourceName;
 import io.varve.web.http.HttpStatuses;
 import io.varve.web.openapi.ProblemCatalog;
 import java.nio.charset.StandardCharsets;
@@ -112,8 +115,8 @@ final class ProblemExamples implements ProblemCatalog {
       case LOCK_LOST -> CoordinationErrors.lockLost(new ResourceName("locks/report"), 905);
       case KEY_NOT_FOUND -> StoreErrors.keyNotFound(KEY, NEWEST);
       case TRANSACTION_NOT_FOUND -> TransactionErrors.transactionNotFound();
-      case HOLD_NOT_FOUND -> StoreErrors.holdNotFound();
-      case TAG_NOT_FOUND -> HistoryErrors.tagNotFound("release-41", KeyRange.single(KEY));
+      case HOLD_NOT_FOUND -> HoldErrors.holdNotFound();
+      case TAG_NOT_FOUND -> HoldErrors.tagNotFound("release-41", KeyRange.single(KEY));
       case UNSAFE_REVERT ->
           HistoryErrors.unsafeRevert(
               Key.of("etcd/k//registry/deployments/shop/web"), "The object has another UID now.");
@@ -133,7 +136,7 @@ final class ProblemExamples implements ProblemCatalog {
           StoreErrors.of(code, "The bucket of s3://backups/varve does not exist. Create it.");
       case TRANSACTION_CONFLICT -> conflict();
       case TRANSACTION_BUSY -> TransactionErrors.transactionBusy();
-      case IDEMPOTENCY_IN_PROGRESS -> TransactionErrors.idempotencyInProgress(1000);
+      case IDEMPOTENCY_IN_PROGRESS -> IdempotencyErrors.idempotencyInProgress(1000);
       case JOB_RUNNING -> StoreErrors.jobRunning("flush");
       case REVISION_PRUNED ->
           HistoryErrors.pruned(new Revision(3), KeyRanges.of(KeyRange.single(KEY)), SNAPSHOT);
@@ -149,10 +152,10 @@ final class ProblemExamples implements ProblemCatalog {
           tooLarge(code, "The transaction", "bytes large", 16_777_216, 20_000_000);
       case REQUEST_TOO_LARGE -> tooLarge(code, "The body", "bytes", 33_554_432, 40_000_000);
       case WRONG_STEP -> TransactionErrors.wrongStep(2, 3);
-      case CLIENT_EXPIRED -> TransactionErrors.clientExpired();
-      case CALL_FINISHED -> TransactionErrors.callRefusedBefore();
-      case RESPONSE_EXPIRED -> TransactionErrors.responseExpired(913);
-      case IDEMPOTENCY_KEY_REUSED -> TransactionErrors.idempotencyKeyReused();
+      case CLIENT_EXPIRED -> IdempotencyErrors.clientExpired();
+      case CALL_FINISHED -> IdempotencyErrors.callRefusedBefore();
+      case RESPONSE_EXPIRED -> IdempotencyErrors.responseExpired(913);
+      case IDEMPOTENCY_KEY_REUSED -> IdempotencyErrors.idempotencyKeyReused();
       case TOO_MANY_TRANSACTIONS -> TransactionErrors.tooManyTransactions(1000);
       case STORE_UNAVAILABLE -> TransactionErrors.unknownOutcome(null);
       case WRITE_STALL -> LimitErrors.writeStall(268_435_456, 268_435_456, 1000);
@@ -168,7 +171,7 @@ final class ProblemExamples implements ProblemCatalog {
       case UNAUTHENTICATED -> AccessErrors.unauthenticated();
       case FORBIDDEN -> AccessErrors.forbidden("write", KeyRange.single(KEY));
       case RANGE_IS_RESERVED -> AccessErrors.reserved(Key.of("evm/main/"));
-      case RANGE_IS_MIRRORED -> MirrorErrors.mirrored(RANGE);
+      case RANGE_IS_MIRRORED -> OwnedRange.ofMirror(RANGE).refusal().get();
       case RANGE_NOT_WHOLE -> MirrorErrors.notWhole(RANGE);
       case NOT_FOUND -> StoreErrors.of(code, "There is nothing at this path.");
       case METHOD_NOT_ALLOWED ->

@@ -8,7 +8,6 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.LimitErrors;
-import io.varve.model.MirrorErrors;
 import io.varve.model.MirroredRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
@@ -16,6 +15,9 @@ import io.varve.model.StoreId;
 import io.varve.model.TransactionErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
+import io.varve.mvcc.holds.HoldErrors;
+import io.varve.mvcc.idempotency.IdempotencyErrors;
+import io.varve.mvcc.mirror.MirrorErrors;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.conflict.ConflictKind;
 import java.io.IOException;
@@ -89,7 +91,7 @@ final class ProblemJsonTest {
             LimitErrors.storeFull(7771, 7772, 7773),
             LimitErrors.writeStall(7771, 1, 1),
             LimitErrors.compactionBehind(7771, 7772, 1),
-            TransactionErrors.tooManyIdempotencyRecords(7771, 7772, 1))) {
+            IdempotencyErrors.tooManyIdempotencyRecords(7771, 7772, 1))) {
       assertThat(JSON.writeValueAsString(ProblemJson.of(error, "/", null, null, false)))
           .doesNotContain("777");
       assertThat(JSON.writeValueAsString(ProblemJson.of(error, "/", null, null, true)))
@@ -119,6 +121,8 @@ final class ProblemJsonTest {
             TransactionErrors.class,
             AccessErrors.class,
             HistoryErrors.class,
+            IdempotencyErrors.class,
+            HoldErrors.class,
             MirrorErrors.class)) {
       for (Method factory : type.getMethods()) {
         if (factory.getReturnType() == StoreException.class) {

@@ -1,5 +1,6 @@
 package io.varve.migration;
 
+import java.nio.charset.StandardCharsets;
 import io.varve.model.Key;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TableState;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     are converted
  */
 record ConversionState(TableState table, @Nullable Key boundary) {
-  private static final byte[] FLUSHED = StoreMeta.ascii("\0\0flushed");
+  private static final byte[] FLUSHED = "\0\0flushed".getBytes(StandardCharsets.US_ASCII);
 
   static ConversionState read(StorageService storage) {
     byte[] row = storage.get(ColumnFamily.CURRENT, TableState.key());

@@ -1,5 +1,6 @@
 package io.varve.migration;
 
+import io.varve.mvcc.table.MetaRow;
 import io.varve.model.Key;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.VersionTables;
@@ -18,7 +19,7 @@ import java.util.Arrays;
  */
 record ExpirySweep(OlderStore store) implements Migration {
   private static final String NEXT = "expiry-swept";
-  private static final byte[] PREFIX = StoreMeta.ascii("expiry/");
+  private static final byte[] PREFIX = new MetaRow("expiry/").key();
   private static final int REVISION_AT = PREFIX.length + Long.BYTES;
   private static final int KEY_AT = REVISION_AT + Long.BYTES;
 
@@ -55,7 +56,7 @@ record ExpirySweep(OlderStore store) implements Migration {
         }
       }
       byte[] next = rows.valid() ? rows.key() : new byte[0];
-      storage.write(changes.put(ColumnFamily.META, StoreMeta.ascii(NEXT), next));
+      storage.write(changes.put(ColumnFamily.META, new MetaRow(NEXT).key(), next));
       return next;
     }
   }

@@ -1,11 +1,14 @@
 package io.varve.migration;
 
+import io.varve.mvcc.table.MetaRow;
+import io.varve.mvcc.prune.RetentionTable;
+import io.varve.mvcc.idempotency.IdempotencyRowCodec;
 import static java.util.Objects.requireNonNullElse;
 
 import io.varve.log.LogRecord;
 import io.varve.log.codec.IdempotencyRecordCodec;
 import io.varve.log.codec.RetentionCodec;
-import io.varve.model.CommittedIdempotencyRecord;
+import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.StoreErrors;
 import io.varve.model.history.Retention;
@@ -39,7 +42,7 @@ final class OlderRows {
     if (ofAll == null && floor == null) {
       return new StorageBatch();
     }
-    RetentionState state = new StoreMeta(store.storage()).retention();
+    RetentionState state = RetentionTable.read(store.storage());
     if (store.row("retention-state") == null) {
       if (ofAll != null) {
         state = new LogRecord.RetentionChange(0, 0, 0, decodeRetention(ofAll)).applyTo(state);
@@ -48,12 +51,12 @@ final class OlderRows {
       state = new LogRecord.SafePointChange(0, 0, 0, upTo).applyTo(state);
     }
     return OlderStore.put("retention-state", RetentionCodec.encode(state))
-        .delete(ColumnFamily.META, StoreMeta.ascii("retention"))
-        .delete(ColumnFamily.META, StoreMeta.ascii("group-floor"));
+        .delete(ColumnFamily.META, new MetaRow("retention").key())
+        .delete(ColumnFamily.META, new MetaRow("group-floor").key());
   }
 
   private static Retention decodeRetention(byte[] row) {
-    ByteBuffer fields = StoreMeta.fields("retention", row, Integer.BYTES + Long.BYTES);
+    ByteBuffer fields = new MetaRow("retention").fields(row, Integer.BYTES + Long.BYTES);
     try {
       return new Retention(fields.getInt(), Duration.ofMillis(fields.getLong()));
     } catch (IllegalArgumentException e) {
@@ -63,7 +66,7 @@ final class OlderRows {
 
   /** Varve 0.2.0 kept the mirrored ranges in an idempotency record that never expires. */
   static StorageBatch mirroredRanges(OlderStore store) {
-    byte[] prefix = StoreMeta.ascii("outcome/");
+    byte[] prefix = new MetaRow("outcome/").key();
     ByteBuffer key = ByteBuffer.allocate(prefix.length + IdempotencyId.BYTES).put(prefix);
     MirroredRangeTable.RECORD_ID.write(key);
     byte[] row = store.storage().get(ColumnFamily.META, key.array());
@@ -71,7 +74,7 @@ final class OlderRows {
       return new StorageBatch();
     }
     CommittedIdempotencyRecord stored =
-        IdempotencyRecordCodec.decodeRow(MirroredRangeTable.RECORD_ID, row);
+        IdempotencyRowCodec.decodeRow(MirroredRangeTable.RECORD_ID, row);
     var lost = new LostRevisionTable(store.storage(), store.clock());
     lost.load();
     boolean isLost = lost.ranges().stream().anyMatch(range -> range.contains(stored.revision()));

@@ -1,5 +1,6 @@
 package io.varve.migration;
 
+import io.varve.mvcc.table.MetaRow;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.mvcc.MvccSettings;
@@ -33,17 +34,17 @@ record OlderStore(
 
   /** Returns a row of {@code meta}, or null. */
   byte @Nullable [] row(String name) {
-    return storage.get(ColumnFamily.META, StoreMeta.ascii(name));
+    return storage.get(ColumnFamily.META, new MetaRow(name).key());
   }
 
   /** Returns a batch that writes a row of {@code meta}. */
   static StorageBatch put(String name, byte[] row) {
-    return new StorageBatch().put(ColumnFamily.META, StoreMeta.ascii(name), row);
+    return new StorageBatch().put(ColumnFamily.META, new MetaRow(name).key(), row);
   }
 
   /** Returns a batch that deletes a row of {@code meta}. */
   static StorageBatch delete(String name) {
-    return new StorageBatch().delete(ColumnFamily.META, StoreMeta.ascii(name));
+    return new StorageBatch().delete(ColumnFamily.META, new MetaRow(name).key());
   }
 
   /** Whether the engine has yet to create the store, or has lost all rows of {@code meta}. */

@@ -59,7 +59,7 @@ public final class HistoryErrors {
         + (more > 0 ? " and " + more + " more" : "");
   }
 
-  private static String describe(KeyRange range) {
+  public static String describe(KeyRange range) {
     Key end = range.end();
     if (range.isSingle()) {
       return "the key " + range.first();
@@ -78,14 +78,6 @@ public final class HistoryErrors {
     return last > 0 && bound.array()[last] == 0
         ? ifSuccessor + Key.wrap(Arrays.copyOf(bound.array(), last))
         : ifOwn + bound;
-  }
-
-  /** No tag of this name belongs to a prefix that contains all of {@code range}. */
-  public static StoreException tagNotFound(String name, KeyRange range) {
-    return StoreErrors.of(
-        ErrorCode.TAG_NOT_FOUND,
-        "There is no tag %s for %s. A tag is valid only within its prefix; varve tags lists the tags."
-            .formatted(name, describe(range)));
   }
 
   /** The owner of a key has found that its earlier value would do harm. */

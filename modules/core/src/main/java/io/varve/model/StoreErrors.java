@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates the errors of reads, of administrative calls, and of the store's files. The other errors
  * are in {@link LimitErrors}, {@link TransactionErrors}, {@link AccessErrors}, {@link
- * HistoryErrors} and {@link MirrorErrors}. No other class composes the message of a {@link
- * StoreException}.
+ * HistoryErrors}, and the packages of their features.
  */
 public final class StoreErrors {
   /**
@@ -252,21 +251,6 @@ public final class StoreErrors {
         ErrorCode.REQUEST_TIMEOUT,
         (isSilent ? "The client sent nothing for too long." : "The body ended too early.")
             + " The operations reported above are committed. Send the rest in a new load.");
-  }
-
-  public static StoreException holdNotFound() {
-    return of(
-        ErrorCode.HOLD_NOT_FOUND,
-        "There is no hold with this id. It may have been released or have expired, or a crash has"
-            + " lost its revision. Create a new one.");
-  }
-
-  /** The limit of holds is reached; {@code retryAfterMs} is the time until the first hold ends. */
-  public static StoreException tooManyHolds(long limit, long retryAfterMs) {
-    return LimitErrors.tooManyRequests(
-        "There are " + limit + " holds, which is the limit. Release one, or try again later.",
-        limit,
-        retryAfterMs);
   }
 
   public static StoreException jobRunning(String job) {
@@ -508,11 +492,11 @@ public final class StoreErrors {
     return error(code, detail, Map.of());
   }
 
-  static StoreException error(ErrorCode code, String detail, Map<String, ?> context) {
+  public static StoreException error(ErrorCode code, String detail, Map<String, ?> context) {
     return create(code, detail, context, null);
   }
 
-  static Map<String, Object> context(Object... namesAndValues) {
+  public static Map<String, Object> context(Object... namesAndValues) {
     Map<String, Object> context = new LinkedHashMap<>();
     for (int i = 0; i < namesAndValues.length; i += 2) {
       context.put((String) namesAndValues[i], namesAndValues[i + 1]);

@@ -17,6 +17,7 @@ import io.varve.mvcc.coordination.CoordinationTable;
 import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.holds.RevisionHolds;
 import io.varve.mvcc.holds.Tags;
+import io.varve.mvcc.idempotency.IdempotencyQuota;
 import io.varve.mvcc.idempotency.IdempotencyTable;
 import io.varve.mvcc.prune.PruneRequest;
 import io.varve.mvcc.prune.PruneResult;
@@ -58,6 +59,7 @@ public final class MvccStore implements AutoCloseable {
   private final StoreShutdown shutdown;
   private final Eraser eraser;
   private final Tags tags;
+  private final IdempotencyQuota idempotencyQuota;
   private final KeyCounter keyCounter;
   private final Supplier<@Nullable ReopenState> reopenState;
 
@@ -77,6 +79,8 @@ public final class MvccStore implements AutoCloseable {
     this.metadata = new StoreMetadata(parts);
     this.shutdown = new StoreShutdown(parts);
     this.keyCounter = new KeyCounter(snapshots);
+    this.idempotencyQuota =
+        new IdempotencyQuota(parts.idempotency, parts.settings.idempotencyLimits());
     this.eraser = new Eraser(this, parts);
     this.tags =
         new Tags(
@@ -250,6 +254,10 @@ public final class MvccStore implements AutoCloseable {
 
   public IdempotencyTable idempotency() {
     return parts.idempotency;
+  }
+
+  public IdempotencyQuota idempotencyQuota() {
+    return idempotencyQuota;
   }
 
   /** The rows of locks and queues. */

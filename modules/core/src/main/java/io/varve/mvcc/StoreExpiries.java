@@ -1,14 +1,17 @@
 package io.varve.mvcc;
 
 import io.varve.commit.StoreStateMachine;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.mvcc.expiry.Expiry;
 import io.varve.mvcc.expiry.ExpiryTable;
+import io.varve.mvcc.idempotency.IdempotencyDrop;
 import io.varve.mvcc.idempotency.IdempotencyTable;
 import io.varve.mvcc.read.LatestVersionCheck;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.SnapshotManager;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -16,6 +19,7 @@ import java.util.function.Predicate;
 public final class StoreExpiries {
   private final StoreStateMachine state;
   private final IdempotencyTable idempotency;
+  private final IdempotencyDrop drop;
   private final ExpiryTable expiries;
   private final SnapshotManager snapshots;
   private final LogSyncer logSync;
@@ -23,6 +27,7 @@ public final class StoreExpiries {
   StoreExpiries(StoreParts parts) {
     this.state = parts.state;
     this.idempotency = parts.idempotency;
+    this.drop = new IdempotencyDrop(idempotency, parts.clock);
     this.expiries = parts.expiries;
     this.snapshots = parts.snapshots;
     this.logSync = parts.logSync;
@@ -36,9 +41,14 @@ public final class StoreExpiries {
     return state.isLive() ? idempotency.expireOverdue() : 0;
   }
 
-  /** Calls {@link IdempotencyTable#continueDrop}, unless the store is not serving. */
+  /** Calls {@link IdempotencyDrop#newOrder}. */
+  public IdempotencyRecord newDropOrder(Duration age) {
+    return drop.newOrder(age);
+  }
+
+  /** Calls {@link IdempotencyDrop#resume}, unless the store is not serving. */
   public long continueDrop(Predicate<byte[]> mayDrop, int maxSteps) {
-    return state.isLive() ? idempotency.continueDrop(mayDrop, maxSteps) : 0;
+    return state.isLive() ? drop.resume(mayDrop, maxSteps) : 0;
   }
 
   /**

@@ -151,11 +151,7 @@ final class StoreParts {
     lost = new LostRevisionTable(storage, clock);
     idempotency =
         new IdempotencyTable(
-            storage,
-            clock,
-            settings.isReplica() ? commitClock : clock,
-            settings.idempotencyLimits(),
-            lost::ranges);
+            storage, clock, settings.isReplica() ? commitClock : clock, lost::ranges);
     mirroredRanges = new MirroredRangeTable(storage);
     expiries = new ExpiryTable(storage, clock);
     coordination = new CoordinationTable(storage);

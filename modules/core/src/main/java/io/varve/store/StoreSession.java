@@ -48,7 +48,7 @@ public record StoreSession(
   /** Returns how full the tables of this session are. Works after it is closed too. */
   public List<TableUsage> tables() {
     return Stream.of(
-            store.idempotency().usage(),
+            store.idempotencyQuota().usage(),
             registry.usage(),
             List.of(store.holds().usage(), transactions.coordinator().locks().usage()))
         .flatMap(List::stream)

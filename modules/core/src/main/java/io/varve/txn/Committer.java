@@ -11,6 +11,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
 import io.varve.model.api.StoreException;
+import io.varve.model.history.Provenance;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.expiry.Expiry;
@@ -138,7 +139,8 @@ final class Committer implements AutoCloseable {
 
   /** Commits only rows of locks and queues, and waits until they are visible. */
   void commitAlone(CoordinationCommit rows) {
-    var _ = commit(CommitRequest.blind(WriteSet.NONE, List.of(), null, null), _ -> rows).await();
+    var _ =
+        commit(CommitRequest.blind(WriteSet.NONE, List.of(), Provenance.NONE), _ -> rows).await();
   }
 
   private PreparedWrites prepare(CommitRequest request) {

@@ -1,11 +1,13 @@
 package io.varve.txn;
 
-import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.TransactionErrors;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
+import io.varve.mvcc.idempotency.IdempotencyErrors;
+import io.varve.mvcc.idempotency.IdempotencyQuota;
 import io.varve.mvcc.idempotency.IdempotencyTable;
 import io.varve.txn.append.GeneratedKeys;
 import java.time.Duration;
@@ -52,6 +54,10 @@ public final class IdempotentRequests {
     return store.idempotency();
   }
 
+  public IdempotencyQuota quota() {
+    return store.idempotencyQuota();
+  }
+
   /**
    * Returns the keys that the commit of {@code stored} has generated; see {@link
    * GeneratedKeys#storedWith}.
@@ -67,7 +73,7 @@ public final class IdempotentRequests {
    */
   public Claim claim(IdempotencyId id) {
     if (!running.add(id)) {
-      throw TransactionErrors.idempotencyInProgress(RETRY_MS);
+      throw IdempotencyErrors.idempotencyInProgress(RETRY_MS);
     }
     try {
       return new Claim(id, findVisible(id));

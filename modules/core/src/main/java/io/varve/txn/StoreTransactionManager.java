@@ -466,7 +466,7 @@ public final class StoreTransactionManager implements AutoCloseable {
    * @return the number of records that this node has dropped
    */
   public long dropIdempotencyRecords(Duration age, Predicate<byte[]> mayDrop) {
-    var order = List.of(store.idempotency().newDropOrder(age));
+    var order = List.of(store.expiries().newDropOrder(age));
     var _ = committer.commit(CommitRequest.blind(WriteSet.NONE, order, Provenance.NONE)).await();
     var _ = store.flush();
     return store.expiries().continueDrop(mayDrop, Integer.MAX_VALUE);

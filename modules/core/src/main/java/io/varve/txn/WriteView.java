@@ -8,8 +8,8 @@ import io.varve.model.ScanPage;
 import io.varve.model.Value;
 import io.varve.model.api.StoreException;
 import io.varve.model.history.RevertSummary;
+import io.varve.mvcc.coordination.JobId;
 import io.varve.txn.coordination.CoordinationStep;
-import io.varve.txn.coordination.JobId;
 import io.varve.txn.coordination.NewJob;
 import java.util.function.LongConsumer;
 

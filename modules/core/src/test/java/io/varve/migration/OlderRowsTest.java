@@ -1,12 +1,15 @@
 package io.varve.migration;
 
+import java.nio.charset.StandardCharsets;
+import io.varve.mvcc.prune.RetentionTable;
+import io.varve.mvcc.idempotency.IdempotencyRowCodec;
 import io.varve.mvcc.table.MetaRow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.log.codec.IdempotencyRecordCodec;
 import io.varve.log.codec.VersionValueCodec;
-import io.varve.model.CommittedIdempotencyRecord;
+import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
@@ -56,7 +59,7 @@ final class OlderRowsTest {
 
     assertMigrated(
         storage -> {
-          assertThat(new StoreMeta(storage).retention())
+          assertThat(RetentionTable.read(storage))
               .isEqualTo(
                   new RetentionState(
                       new RetentionPolicy(10, null, null, null),
@@ -94,12 +97,12 @@ final class OlderRowsTest {
     var id = IdempotencyId.of("varve", "mirrored ranges");
     byte[] ranges = HexFormat.of().parseHex("0000000161" + "00000002612f" + "00000002732f");
     var record = new IdempotencyRecord(id, Long.MAX_VALUE, ranges);
-    ByteBuffer key = ByteBuffer.allocate(24).put(StoreMeta.ascii("outcome/"));
+    ByteBuffer key = ByteBuffer.allocate(24).put(new MetaRow("outcome/").key());
     id.write(key);
     rows.put(
         ColumnFamily.META,
         key.array(),
-        IdempotencyRecordCodec.encodeRow(new CommittedIdempotencyRecord(record, 6, 0)));
+        IdempotencyRowCodec.encodeRow(new CommittedIdempotencyRecord(record, 6, 0)));
     if (fate.equals("lost")) {
       put("lost/\0\0\0\0\0\0\0\5", "0000000000000010");
     } else if (fate.equals("replaced")) {
@@ -138,7 +141,7 @@ final class OlderRowsTest {
     write();
     try (var engine = RocksDbStorageService.open(database());
         SstIngestion history = engine.ingest(ColumnFamily.VERSIONS)) {
-      history.put(StoreMeta.ascii("\0\0flushed"), MetaRow.longs(2));
+      history.put("\0\0flushed".getBytes(StandardCharsets.US_ASCII), MetaRow.longs(2));
       history.put(
           VersionedKeyCodec.encode(Key.of("live"), 2), VersionValueCodec.encode(Value.of("v")));
       history.commit();
@@ -148,7 +151,7 @@ final class OlderRowsTest {
 
     try (var engine = RocksDbStorageService.open(database())) {
       assertThat(
-              KilledMigration.rows(engine.iterate(ColumnFamily.META, StoreMeta.ascii("expiry/"))))
+              KilledMigration.rows(engine.iterate(ColumnFamily.META, new MetaRow("expiry/").key())))
           .map(row -> row.substring(0, row.indexOf('=')))
           .containsExactly(
               HexFormat.of().formatHex(expiry(2, "live")),
@@ -178,7 +181,7 @@ final class OlderRowsTest {
 
   @Test
   void storeIdWithoutAFormat_isRefused() {
-    rows.delete(ColumnFamily.META, StoreMeta.ascii("format"));
+    rows.delete(ColumnFamily.META, new MetaRow("format").key());
     write();
 
     assertThatThrownBy(() -> Migrations.openCopy(database()).close())
@@ -198,14 +201,14 @@ final class OlderRowsTest {
 
   private static byte[] expiry(long revision, String key) {
     return ByteBuffer.allocate(23 + key.length())
-        .put(StoreMeta.ascii("expiry/"))
+        .put(new MetaRow("expiry/").key())
         .put(MetaRow.longs(1_000, revision))
-        .put(StoreMeta.ascii(key))
+        .put(key.getBytes(StandardCharsets.US_ASCII))
         .array();
   }
 
   private void put(String name, String hex) {
-    rows.put(ColumnFamily.META, StoreMeta.ascii(name), HexFormat.of().parseHex(hex));
+    rows.put(ColumnFamily.META, new MetaRow(name).key(), HexFormat.of().parseHex(hex));
   }
 
   private void write() {
@@ -215,7 +218,7 @@ final class OlderRowsTest {
   }
 
   private static String row(StorageService storage, String name) {
-    byte[] row = storage.get(ColumnFamily.META, StoreMeta.ascii(name));
+    byte[] row = storage.get(ColumnFamily.META, new MetaRow(name).key());
     return row == null ? "none" : HexFormat.of().formatHex(row);
   }
 

@@ -1,5 +1,6 @@
 package io.varve.migration;
 
+import java.nio.charset.StandardCharsets;
 import io.varve.mvcc.table.MetaRow;
 import static io.varve.migration.KilledMigration.row;
 import static io.varve.migration.KilledMigration.rows;
@@ -217,10 +218,10 @@ final class TableConversionTest {
   }
 
   private void createStore() {
-    history.put(StoreMeta.ascii("\0\0flushed"), MetaRow.longs(FLUSHED));
+    history.put("\0\0flushed".getBytes(StandardCharsets.US_ASCII), MetaRow.longs(FLUSHED));
     try (var engine = RocksDbStorageService.open(database())) {
       engine.write(OlderStore.put("format", ByteBuffer.allocate(4).putInt(7).array()));
-      engine.write(OlderStore.put("store-id", StoreMeta.ascii("0000000000000001")));
+      engine.write(OlderStore.put("store-id", "0000000000000001".getBytes(StandardCharsets.US_ASCII)));
       ingest(engine, ColumnFamily.VERSIONS, history);
     }
   }

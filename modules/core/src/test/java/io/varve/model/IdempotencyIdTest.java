@@ -3,6 +3,7 @@ package io.varve.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashSet;

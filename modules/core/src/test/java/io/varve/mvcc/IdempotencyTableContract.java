@@ -10,7 +10,6 @@ import io.varve.log.file.MemoryLogs;
 import io.varve.log.segment.ControlledLogs;
 import io.varve.memtable.MemTable;
 import io.varve.memtable.MemTableLimits;
-import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Revision;
@@ -24,6 +23,7 @@ import io.varve.model.capacity.TableUsage;
 import io.varve.model.history.Retention;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.flush.FlushResult;
+import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
 import io.varve.mvcc.idempotency.IdempotencyLimits;
 import io.varve.mvcc.idempotency.IdempotencyTable;
 import io.varve.mvcc.prune.PruneRequest;
@@ -416,9 +416,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     assertThat(store().expiries().expireIdempotencyRecords()).isEqualTo(1);
 
     InstantSource setBack = InstantSource.fixed(Instant.ofEpochMilli(START));
-    var restarted =
-        new IdempotencyTable(
-            store().storage(), setBack, setBack, IdempotencyLimits.DEFAULTS, List::of);
+    var restarted = new IdempotencyTable(store().storage(), setBack, setBack, List::of);
 
     assertThat(restarted.timeMs()).isEqualTo(START + SECOND.toMillis());
   }
@@ -627,7 +625,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
       }
     }
 
-    assertThat(outcomes().usage())
+    assertThat(store().idempotencyQuota().usage())
         .map(TableUsage::used)
         .containsExactly(0L, 0L, 1L, ROW_HEAD + Long.BYTES + 1L);
   }
@@ -642,14 +640,18 @@ abstract class IdempotencyTableContract extends CrashFixture {
     writeMeta("outcome-total", ByteBuffer.allocate(16).putLong(2).putLong(100).array());
     storage().write(new StorageBatch().delete(ColumnFamily.META, ascii("outcome-accounts")));
     reopenAfterCrash(settings(Durability.SYNC_ON_COMMIT));
-    assertThat(outcomes().usage()).map(TableUsage::used).containsExactly(2L, 100L, 0L, 0L);
+    assertThat(store().idempotencyQuota().usage())
+        .map(TableUsage::used)
+        .containsExactly(2L, 100L, 0L, 0L);
 
     commit(List.of(slots.charge(outcome("new", HOUR, "x"))));
     store().flush();
     clock.advance(SECOND.multipliedBy(2));
     assertThat(store().expiries().expireIdempotencyRecords()).isEqualTo(1);
 
-    assertThat(outcomes().usage()).map(TableUsage::used).containsExactly(1L, 75L, 1L, 25L);
+    assertThat(store().idempotencyQuota().usage())
+        .map(TableUsage::used)
+        .containsExactly(1L, 75L, 1L, 25L);
   }
 
   @Test
@@ -777,13 +779,13 @@ abstract class IdempotencyTableContract extends CrashFixture {
   }
 
   private void requireCapacity() {
-    outcomes().requireCapacity(IdempotencyAccount.DEFAULT);
+    store().idempotencyQuota().requireCapacity(IdempotencyAccount.DEFAULT);
   }
 
   /** Adds records until the account is refused, and returns how many. */
   private int fill(IdempotencyAccount account, Duration keep) {
     int added = 0;
-    while (outcomes().hasCapacity(account)) {
+    while (store().idempotencyQuota().hasCapacity(account)) {
       commit(List.of(account.charge(outcome(account + " " + keep + " " + added++, keep, "x"))));
     }
     return added;

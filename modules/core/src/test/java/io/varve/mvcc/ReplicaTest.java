@@ -292,13 +292,13 @@ final class ReplicaTest {
     assertTableRefuses();
 
     assertThat(leader.expiries().expireIdempotencyRecords()).isOne();
-    assertThat(leader.idempotency().hasCapacity(IdempotencyAccount.DEFAULT)).isTrue();
+    assertThat(leader.idempotencyQuota().hasCapacity(IdempotencyAccount.DEFAULT)).isTrue();
   }
 
   private void assertTableRefuses() {
     StoreFailure.expect(
         ErrorCode.STORE_UNAVAILABLE,
-        () -> leader.idempotency().requireCapacity(IdempotencyAccount.DEFAULT));
+        () -> leader.idempotencyQuota().requireCapacity(IdempotencyAccount.DEFAULT));
   }
 
   @Test

@@ -1,9 +1,9 @@
 package io.varve.web.data.write;
 
-import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.capacity.IdempotencyAccount;
-import io.varve.mvcc.idempotency.IdempotencyTable;
+import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
+import io.varve.mvcc.idempotency.IdempotencyQuota;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ final class RecordAdmission {
   /** A slot always stores a response up to this size. The number of slots limits the total. */
   private static final int SHORT_BODY_BYTES = 256;
 
-  private final IdempotencyTable table;
+  private final IdempotencyQuota quota;
   private final IdempotencyAccount account;
   private final boolean isSlot;
 
@@ -27,25 +27,25 @@ final class RecordAdmission {
   private final boolean isCommit;
 
   private RecordAdmission(
-      IdempotencyTable table,
+      IdempotencyQuota quota,
       IdempotencyAccount account,
       boolean isSlot,
       boolean isCommit,
       boolean isNew) {
     if (isNew && !isCommit) {
-      table.requireCapacity(account);
+      quota.requireCapacity(account);
     }
-    this.table = table;
+    this.quota = quota;
     this.account = account;
     this.isSlot = isSlot;
     this.isCommit = isCommit;
-    this.isOverLimit = isNew && isCommit && !table.hasCapacity(account);
+    this.isOverLimit = isNew && isCommit && !quota.hasCapacity(account);
   }
 
   /** Admits a write with a new idempotency key, or throws {@code STORE_UNAVAILABLE}. */
-  static RecordAdmission ofKey(IdempotencyTable table, String callerId, boolean isCommit) {
+  static RecordAdmission ofKey(IdempotencyQuota quota, String callerId, boolean isCommit) {
     var account = IdempotencyAccount.ofRequests(callerId);
-    return new RecordAdmission(table, account, false, isCommit, true);
+    return new RecordAdmission(quota, account, false, isCommit, true);
   }
 
   /**
@@ -54,7 +54,7 @@ final class RecordAdmission {
    * @param latest the record of the slot, or null
    */
   static RecordAdmission ofSlot(
-      IdempotencyTable table,
+      IdempotencyQuota quota,
       String callerId,
       @Nullable CommittedIdempotencyRecord latest,
       boolean isCommit) {
@@ -62,11 +62,11 @@ final class RecordAdmission {
         latest == null
             ? IdempotencyAccount.ofSlots(callerId)
             : IdempotencyAccount.of(latest.record());
-    if (latest == null && isCommit && !table.hasSlotForCommit(account)) {
+    if (latest == null && isCommit && !quota.hasSlotForCommit(account)) {
       // This account bounds the transactions that did not announce a commit in a slot.
       account = IdempotencyAccount.ofRequests(callerId);
     }
-    return new RecordAdmission(table, account, true, isCommit, latest == null);
+    return new RecordAdmission(quota, account, true, isCommit, latest == null);
   }
 
   /** Whether the account is full, so that records that no write depends on are omitted. */
@@ -77,7 +77,7 @@ final class RecordAdmission {
   /** Throws {@code STORE_UNAVAILABLE} if the record of a refusal would exceed the limit. */
   void requireCapacityForRefusal() {
     if (isOverLimit) {
-      table.requireCapacity(account);
+      quota.requireCapacity(account);
     }
   }
 
@@ -87,10 +87,10 @@ final class RecordAdmission {
    */
   boolean admitsBody(int bytes) {
     if (isSlot) {
-      return bytes <= SHORT_BODY_BYTES || table.hasBytesFor(account, bytes);
+      return bytes <= SHORT_BODY_BYTES || quota.hasBytesFor(account, bytes);
     }
     if (!isCommit && bytes > StoredResponse.MAX_BODY_BYTES) {
-      table.requireCapacityForLarge(account);
+      quota.requireCapacityForLarge(account);
     }
     return true;
   }

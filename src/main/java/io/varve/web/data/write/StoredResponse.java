@@ -1,10 +1,10 @@
 package io.varve.web.data.write;
 
-import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.StoreErrors;
-import io.varve.model.TransactionErrors;
+import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
+import io.varve.mvcc.idempotency.IdempotencyErrors;
 import io.varve.web.idempotency.RequestFingerprint;
 import io.varve.web.json.BudgetedJsonWriter;
 import java.io.ByteArrayOutputStream;
@@ -153,17 +153,17 @@ public record StoredResponse(
       Function<IdempotencyId, @Nullable CommittedIdempotencyRecord> records) {
     StoredResponse stored = decode(committed);
     if (!stored.matches(request)) {
-      throw TransactionErrors.idempotencyKeyReused();
+      throw IdempotencyErrors.idempotencyKeyReused();
     }
     if (stored.status == REFUSED) {
-      throw TransactionErrors.callRefusedBefore();
+      throw IdempotencyErrors.callRefusedBefore();
     }
     if (!stored.isGone()) {
       return stored;
     }
     CommittedIdempotencyRecord large = records.apply(largeId(committed.record().id()));
     if (large == null || large.revision() != committed.revision() || decode(large).isGone()) {
-      throw TransactionErrors.responseExpired(stored.revision(committed.revision()));
+      throw IdempotencyErrors.responseExpired(stored.revision(committed.revision()));
     }
     return decode(large);
   }

@@ -1,13 +1,13 @@
 package io.varve.web.data.write;
 
-import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
-import io.varve.model.TransactionErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.model.history.Attribution;
-import io.varve.mvcc.idempotency.IdempotencyTable;
+import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
+import io.varve.mvcc.idempotency.IdempotencyErrors;
+import io.varve.mvcc.idempotency.IdempotencyQuota;
 import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
 import io.varve.store.MvccTransactionManager;
@@ -137,14 +137,14 @@ public final class WriteExecutor {
               ? -1
               : RequestFingerprint.sequenceIn(StoredResponse.decode(latest).fingerprint());
       if (!call.client().store().equals(transactions.storeId())) {
-        StoreException refusal = TransactionErrors.clientOfAnotherStore(requests.storeAgeMs());
+        StoreException refusal = IdempotencyErrors.clientOfAnotherStore(requests.storeAgeMs());
         throw sequence < call.sequence() ? refusal : refusal.withUnknownOutcome();
       }
       if (!call.client().allows(request.caller().principal().id())) {
-        throw TransactionErrors.clientOfAnotherCaller();
+        throw IdempotencyErrors.clientOfAnotherCaller();
       }
       if (sequence > call.sequence()) {
-        throw TransactionErrors.callSuperseded(call.sequence(), sequence);
+        throw IdempotencyErrors.callSuperseded(call.sequence(), sequence);
       }
       if (sequence == call.sequence()) {
         return latest;
@@ -161,12 +161,12 @@ public final class WriteExecutor {
         return commit(); // a call that cannot write is safe to repeat, and its record would be a
         // commit
       }
-      IdempotencyTable table = requests.table();
+      IdempotencyQuota quota = requests.quota();
       boolean isCommit = command instanceof WriteCommand.OfOpenTransaction;
       RecordAdmission admission =
           recorded.call() == null
-              ? RecordAdmission.ofKey(table, caller.id(), isCommit)
-              : RecordAdmission.ofSlot(table, caller.id(), latest, isCommit);
+              ? RecordAdmission.ofKey(quota, caller.id(), isCommit)
+              : RecordAdmission.ofSlot(quota, caller.id(), latest, isCommit);
       var responses = new ResponseRecorder<>(transactions, command, responder, recorded, admission);
       recorder = responses;
       if (recorded.call() != null) {

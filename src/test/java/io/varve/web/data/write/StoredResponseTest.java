@@ -3,11 +3,11 @@ package io.varve.web.data.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
+import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
 import io.varve.web.idempotency.RequestFingerprint;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.request.ApiRequest;

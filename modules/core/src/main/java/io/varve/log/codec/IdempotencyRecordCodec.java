@@ -1,9 +1,7 @@
 package io.varve.log.codec;
 
-import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
-import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.capacity.IdempotencyAccount;
 import java.nio.BufferUnderflowException;
@@ -12,20 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes of idempotency records. Integers are big-endian; "varint" is {@link Varints}.
+ * The bytes of the idempotency records in a log record, one after the other. Integers are
+ * big-endian; "varint" is {@link Varints}.
  *
  * <pre>
- * in a log record, one after the other:
- *   | id, 16 bytes | [0 | account, varint] | ms to keep it, varint | content length, varint | content |
- * in a row of its own:
- *   | revision, 8 bytes | time in ms since 1970, 8 | [minus account, 8] | ms to keep it, 8 | content |
+ * | id, 16 bytes | [0 | account, varint] | ms to keep it, varint | content length, varint | content |
  * </pre>
  *
  * <p>The fields in brackets are left out if the record names no account.
  */
 public final class IdempotencyRecordCodec {
-  private static final int ROW_HEAD_BYTES = 3 * Long.BYTES;
-
   private IdempotencyRecordCodec() {}
 
   /** Bytes that {@link #write} takes. */
@@ -72,46 +66,8 @@ public final class IdempotencyRecordCodec {
     return List.copyOf(records);
   }
 
-  public static int rowBytes(IdempotencyRecord stored) {
-    return ROW_HEAD_BYTES + (stored.account() == 0 ? 0 : Long.BYTES) + stored.content().length;
-  }
-
-  public static byte[] encodeRow(CommittedIdempotencyRecord stored) {
-    IdempotencyRecord record = stored.record();
-    ByteBuffer row =
-        ByteBuffer.allocate(rowBytes(record)).putLong(stored.revision()).putLong(stored.timeMs());
-    if (record.account() != 0) {
-      row.putLong(-record.account());
-    }
-    return row.putLong(record.keepMs()).put(record.content()).array();
-  }
-
-  /**
-   * Reads an idempotency record from its row. Throws {@code STORAGE_CORRUPTED} if the row is too
-   * short or invalid.
-   */
-  public static CommittedIdempotencyRecord decodeRow(IdempotencyId id, byte[] row) {
-    if (row.length < ROW_HEAD_BYTES) {
-      throw StoreErrors.corrupted(
-          "the row of an idempotency record is truncated to " + row.length + " bytes.", null);
-    }
-    ByteBuffer fields = ByteBuffer.wrap(row);
-    long revision = fields.getLong();
-    long timeMs = fields.getLong();
-    long third = fields.getLong();
-    long account = third < 0 && fields.remaining() >= Long.BYTES ? checkedAccount(-third) : 0;
-    long keepMs = checkedKeep(account == 0 ? third : fields.getLong());
-    if (revision < 1 || revision > Revision.MAX_VALUE) {
-      throw StoreErrors.corrupted(
-          "the row of an idempotency record has the invalid revision " + revision + ".", null);
-    }
-    byte[] content = new byte[fields.remaining()];
-    fields.get(content);
-    return new CommittedIdempotencyRecord(
-        new IdempotencyRecord(id, keepMs, account, content), revision, timeMs);
-  }
-
-  private static long checkedKeep(long keepMs) {
+  /** Returns a retention that was read. Throws {@code STORAGE_CORRUPTED} if it is invalid. */
+  public static long checkedKeep(long keepMs) {
     if (keepMs < 1) {
       throw StoreErrors.corrupted(
           "an idempotency record has the invalid retention " + keepMs + " ms.", null);
@@ -119,7 +75,8 @@ public final class IdempotencyRecordCodec {
     return keepMs;
   }
 
-  private static long checkedAccount(long account) {
+  /** Returns an account that was read. Throws {@code STORAGE_CORRUPTED} if it is invalid. */
+  public static long checkedAccount(long account) {
     if (new IdempotencyAccount(account).isOlder()) {
       throw StoreErrors.corrupted(
           "an idempotency record has the invalid account " + account + ".", null);

@@ -2,9 +2,11 @@ package io.varve.model.ownership;
 
 import io.varve.model.AccessErrors;
 import io.varve.model.Key;
-import io.varve.model.MirrorErrors;
 import io.varve.model.MirroredRange;
+import io.varve.model.StoreErrors;
+import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +40,16 @@ public record OwnedRange(
   /** Returns the range of a mirror, which refuses other writers with {@code RANGE_IS_MIRRORED}. */
   public static OwnedRange ofMirror(MirroredRange range) {
     return new OwnedRange(
-        mirrorOwner(range.mirror()), range.prefix(), () -> MirrorErrors.mirrored(range), null);
+        mirrorOwner(range.mirror()), range.prefix(), () -> refusalOf(range), null);
+  }
+
+  private static StoreException refusalOf(MirroredRange range) {
+    return StoreErrors.error(
+        ErrorCode.RANGE_IS_MIRRORED,
+        ("Keys with the prefix %s are mirrored from another store by the mirror %s. Write them to"
+                + " that store, or detach the mirror.")
+            .formatted(range.prefix(), range.mirror()),
+        Map.of("mirror", range.mirror()));
   }
 
   /** Returns a copy of this range that a revert may write, according to {@code rule}. */

@@ -15,7 +15,6 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.capacity.TableUsage;
 import io.varve.model.history.Hold;
-import io.varve.model.history.HoldLimits;
 import io.varve.model.history.SafePoints;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.table.Recovery;
@@ -346,7 +345,7 @@ public final class RevisionHolds implements Table {
               .mapToLong(entry -> entry.hold.expiresAt().toEpochMilli())
               .min()
               .orElse(nowMs);
-      throw StoreErrors.tooManyHolds(
+      throw HoldErrors.tooManyHolds(
           limits.maxCount(), Math.clamp(firstEndMs - nowMs, 1, LONGEST_RETRY_MS));
     }
   }
@@ -381,7 +380,7 @@ public final class RevisionHolds implements Table {
   private Entry entry(String id) {
     Entry entry = entries.get(id);
     if (entry == null || entry.hold.isTag() || isOver(entry, clock.instant())) {
-      throw StoreErrors.holdNotFound();
+      throw HoldErrors.holdNotFound();
     }
     return entry;
   }

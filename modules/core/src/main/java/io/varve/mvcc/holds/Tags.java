@@ -248,7 +248,7 @@ public final class Tags {
             hold ->
                 tagOf(hold).name().equals(name) && hold.range().intersection(range).equals(range))
         .max(Comparator.comparing(hold -> hold.range().first()))
-        .orElseThrow(() -> HistoryErrors.tagNotFound(name.text(), range));
+        .orElseThrow(() -> HoldErrors.tagNotFound(name.text(), range));
   }
 
   /** Deletes the tag of exactly this range, durably, and returns it. Throws TAG_NOT_FOUND. */
@@ -257,7 +257,7 @@ public final class Tags {
         () -> {
           Hold found = find(name, range);
           if (!found.range().equals(range)) {
-            throw HistoryErrors.tagNotFound(name.text(), range);
+            throw HoldErrors.tagNotFound(name.text(), range);
           }
           holds.remove(found);
           return found;

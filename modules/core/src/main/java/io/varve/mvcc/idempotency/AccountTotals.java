@@ -1,7 +1,5 @@
 package io.varve.mvcc.idempotency;
 
-import io.varve.log.codec.IdempotencyRecordCodec;
-import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.StoreErrors;
 import io.varve.model.capacity.IdempotencyAccount;
 import java.nio.ByteBuffer;
@@ -62,7 +60,7 @@ final class AccountTotals {
   }
 
   private void change(CommittedIdempotencyRecord entry, int sign) {
-    long rowBytes = IdempotencyRecordCodec.rowBytes(entry.record());
+    long rowBytes = IdempotencyRowCodec.rowBytes(entry.record());
     change(IdempotencyAccount.of(entry.record()), sign, sign * rowBytes);
   }
 

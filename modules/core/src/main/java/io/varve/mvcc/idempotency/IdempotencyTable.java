@@ -2,17 +2,11 @@ package io.varve.mvcc.idempotency;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.log.LogRecord;
-import io.varve.log.codec.IdempotencyRecordCodec;
 import io.varve.memtable.ImmutableMemTables;
-import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Invariant;
-import io.varve.model.TransactionErrors;
-import io.varve.model.api.StoreException;
-import io.varve.model.capacity.CallerShare;
 import io.varve.model.capacity.IdempotencyAccount;
-import io.varve.model.capacity.TableUsage;
 import io.varve.model.status.LostRevisions;
 import io.varve.mvcc.table.Flush;
 import io.varve.mvcc.table.MetaRow;
@@ -22,17 +16,17 @@ import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -73,24 +67,9 @@ public final class IdempotencyTable implements Table {
   /** Rows that one step of the expiry removes, unless their bytes end the step earlier. */
   private static final int STEP_ROWS = 1_000;
 
-  private static final long LONGEST_RETRY_MS = 3_600_000;
-
-  /**
-   * The id of the record that orders a drop, and holds the time up to which records are dropped. As
-   * an idempotency record, the order reaches every node through the log.
-   */
-  private static final IdempotencyId DROP_ORDER = IdempotencyId.of("varve", "drop");
-
-  /** How long a node may be away and still follow an order. */
-  private static final Duration DROP_ORDER_KEEP = Duration.ofDays(1);
-
-  /** Roughly the size of the record with the outcome of a transaction. */
-  private static final int OUTCOME_BYTES = 256;
-
   private final StorageService storage;
   private final InstantSource clock;
   private final InstantSource expiryClock;
-  private final IdempotencyLimits limits;
 
   /**
    * Idempotency records that have no row yet. Added under the commit lock, removed by the flush.
@@ -128,18 +107,7 @@ public final class IdempotencyTable implements Table {
   /** The ranges of lost commits, whose idempotency records are ignored. */
   private final Supplier<List<LostRevisions>> lostRanges;
 
-  @GuardedBy("writing")
-  private Drop drop = new Drop(0, null, 0);
-
-  /**
-   * The progress of the drop that the commit {@code revision} has ordered.
-   *
-   * @param nextRow the row at which the next step begins, or null at the end
-   */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Drop(long revision, byte @Nullable [] nextRow, long dropped) {}
-
-  private record Total(long count, long bytes) {
+  record Total(long count, long bytes) {
     static final Total NONE = new Total(0, 0);
 
     Total plus(Total more) {
@@ -162,12 +130,10 @@ public final class IdempotencyTable implements Table {
       StorageService storage,
       InstantSource clock,
       InstantSource expiryClock,
-      IdempotencyLimits limits,
       Supplier<List<LostRevisions>> lostRanges) {
     this.storage = storage;
     this.clock = clock;
     this.expiryClock = expiryClock;
-    this.limits = limits;
     this.lostRanges = lostRanges;
     this.total = readTotal();
     this.accounts = readAccounts();
@@ -210,7 +176,7 @@ public final class IdempotencyTable implements Table {
   }
 
   private static long bytesOf(IdempotencyRecord entry) {
-    return IdempotencyRecordCodec.rowBytes(entry);
+    return IdempotencyRowCodec.rowBytes(entry);
   }
 
   /**
@@ -225,10 +191,10 @@ public final class IdempotencyTable implements Table {
     return found == null || found.keptUntilMs() <= expiryClock.millis() ? null : found;
   }
 
-  private @Nullable CommittedIdempotencyRecord findRow(IdempotencyId id) {
+  /** Returns the flushed record with this id, even if it has expired, or null. */
+  @Nullable CommittedIdempotencyRecord findRow(IdempotencyId id) {
     byte[] row = RECORDS.get(storage, rowKey(id));
-    CommittedIdempotencyRecord found =
-        row == null ? null : IdempotencyRecordCodec.decodeRow(id, row);
+    CommittedIdempotencyRecord found = row == null ? null : IdempotencyRowCodec.decodeRow(id, row);
     return found == null || isLost(found.revision()) ? null : found;
   }
 
@@ -236,127 +202,24 @@ public final class IdempotencyTable implements Table {
     return lostRanges.get().stream().anyMatch(range -> range.contains(revision));
   }
 
-  /** Returns the account for the new idempotency keys and transaction outcomes of a caller. */
-  public IdempotencyAccount requestsOf(String callerId) {
-    return IdempotencyAccount.ofRequests(callerId);
-  }
-
-  /** Returns the account for the new slots of a caller's clients. */
-  public IdempotencyAccount slotsOf(String callerId) {
-    return IdempotencyAccount.ofSlots(callerId);
-  }
-
-  /**
-   * Returns whether {@code account} may add a record. For slots, only the number of records is
-   * checked, not their bytes.
-   */
-  public boolean hasCapacity(IdempotencyAccount account) {
-    return account.isOfSlots()
-        ? hasCount(account, limits.maxSlots())
-        : hasCount(account, limits.maxCount()) && hasBytes(account, limits.maxBytes());
-  }
-
-  /** Throws {@code STORE_UNAVAILABLE} unless {@code account} may add a record. */
-  public void requireCapacity(IdempotencyAccount account) {
-    if (!hasCapacity(account)) {
-      throw full(account);
-    }
-  }
-
-  /**
-   * Returns whether {@code account}, which is not of slots, may add a record although it will also
-   * store the outcomes of {@code open} transactions.
-   */
-  public boolean hasCapacityBeside(IdempotencyAccount account, long open) {
-    return hasCount(account, limits.maxCount(), open)
-        && hasBytes(account, limits.maxBytes(), open * OUTCOME_BYTES);
-  }
-
-  /** Throws {@code STORE_UNAVAILABLE} unless {@link #hasCapacityBeside} holds. */
-  public void requireCapacityBeside(IdempotencyAccount account, long open) {
-    if (!hasCapacityBeside(account, open)) {
-      throw full(account);
-    }
-  }
-
-  /**
-   * Throws as {@link #requireCapacity} does, but leaves a quarter of the bytes to small idempotency
-   * records.
-   */
-  public void requireCapacityForLarge(IdempotencyAccount account) {
-    if (!hasBytes(account, limits.maxBytes() - limits.maxBytes() / 4)) {
-      throw full(account);
-    }
-  }
-
-  /**
-   * Returns whether the commit of a transaction may add a slot. Commits may exceed the limit by a
-   * quarter, so that clients with slots can begin transactions while new slots are refused.
-   */
-  public boolean hasSlotForCommit(IdempotencyAccount slots) {
-    return hasCount(slots, limits.maxSlots() + Math.ceilDiv(limits.maxSlots(), 4));
-  }
-
-  /** Returns whether {@code account} stays within its share if it adds {@code moreBytes}. */
-  public boolean hasBytesFor(IdempotencyAccount account, long moreBytes) {
-    return hasBytes(account, limits.maxBytes() - moreBytes);
-  }
-
-  private boolean hasCount(IdempotencyAccount account, long limit) {
-    return hasCount(account, limit, 0);
-  }
-
-  private boolean hasCount(IdempotencyAccount account, long limit, long promised) {
-    return CallerShare.allows(
-        account.isAnonymous(),
-        used(account.isOfSlots()).count() + promised,
-        limit,
-        () -> accounts.count(account) + recentAccounts.count(account) + promised);
-  }
-
-  private boolean hasBytes(IdempotencyAccount account, long limit) {
-    return hasBytes(account, limit, 0);
-  }
-
-  private boolean hasBytes(IdempotencyAccount account, long limit, long promised) {
-    return CallerShare.allows(
-        account.isAnonymous(),
-        used(account.isOfSlots()).bytes() + promised,
-        limit,
-        () -> accounts.bytes(account) + recentAccounts.bytes(account) + promised);
-  }
-
   /** Returns the total of the slots, or the total of all other records. */
-  private Total used(boolean ofSlots) {
+  Total used(boolean ofSlots) {
     AccountTotals rows = accounts;
     long slots = rows.slotCount() + recentAccounts.slotCount();
     long slotBytes = rows.slotBytes() + recentAccounts.slotBytes();
     return ofSlots ? new Total(slots, slotBytes) : new Total(count() - slots, bytes() - slotBytes);
   }
 
-  private StoreException full(IdempotencyAccount account) {
+  Total usedBy(IdempotencyAccount account) {
+    AccountTotals rows = accounts;
+    return new Total(
+        rows.count(account) + recentAccounts.count(account),
+        rows.bytes(account) + recentAccounts.bytes(account));
+  }
+
+  /** Notes that a record was refused, and returns the ms until the first record expires. */
+  long noteRefusal() {
     refusedAtMs.set(clock.millis());
-    Total used = used(account.isOfSlots());
-    long retryAfterMs = Math.clamp(msToNextEnd(), 1, LONGEST_RETRY_MS);
-    return account.isOfSlots()
-        ? TransactionErrors.tooManySlots(limits.maxSlots(), retryAfterMs)
-        : TransactionErrors.tooManyIdempotencyRecords(used.count(), used.bytes(), retryAfterMs);
-  }
-
-  /** Returns how full the table is, by each of its limits. Does not read the disk. */
-  public List<TableUsage> usage() {
-    Total requests = used(false);
-    Total slots = used(true);
-    String maxCount = "varve.idempotency.max-count";
-    String maxBytes = "varve.idempotency.max-bytes";
-    return List.of(
-        new TableUsage("idempotency_records", requests.count(), limits.maxCount(), maxCount),
-        new TableUsage("idempotency_bytes", requests.bytes(), limits.maxBytes(), maxBytes),
-        new TableUsage("client_slots", slots.count(), limits.maxSlots(), maxBytes),
-        new TableUsage("client_slot_bytes", slots.bytes(), limits.maxBytes(), maxBytes));
-  }
-
-  private long msToNextEnd() {
     try (StorageIterator ends = ENDS.iterate(storage)) {
       ends.seekToFirst();
       return ends.valid() ? endOf(ends.key()).timeMs() - clock.millis() : 0;
@@ -432,7 +295,7 @@ public final class IdempotencyTable implements Table {
     byte[] before = RECORDS.get(storage, rowKey(id));
     Total replaced = Total.NONE;
     if (before != null) {
-      CommittedIdempotencyRecord earlier = IdempotencyRecordCodec.decodeRow(id, before);
+      CommittedIdempotencyRecord earlier = IdempotencyRowCodec.decodeRow(id, before);
       if (earlier.revision() >= entry.revision()) {
         return Total.NONE; // written by a flush that was cut short
       }
@@ -441,141 +304,91 @@ public final class IdempotencyTable implements Table {
       charged.remove(earlier);
     }
     charged.add(entry);
-    byte[] row = IdempotencyRecordCodec.encodeRow(entry);
+    byte[] row = IdempotencyRowCodec.encodeRow(entry);
     RECORDS.put(rows, rowKey(id), row);
     ENDS.put(rows, endKey(entry), MetaRow.longs(row.length));
     return replaced.plus(new Total(1, row.length));
   }
 
   /**
-   * Rewrites the content of flushed records. A flush may run between the steps of the rewrite.
+   * The progress of a rewrite.
    *
-   * @param redaction returns other content of the same length, or its argument to leave the record
-   *     unchanged
+   * @param nextRow the row at which the next step begins, or null at the end
    */
-  public void redact(UnaryOperator<byte[]> redaction) {
-    byte[] from = RECORDS.key();
-    while (from != null) {
-      from = redactStep(from, redaction);
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Rewrite(byte @Nullable [] nextRow, long deleted) {
+    static final Rewrite START = new Rewrite(RECORDS.key(), 0);
+
+    boolean isDone() {
+      return nextRow == null;
     }
   }
 
-  /** Returns the row at which the next step begins, or null at the end. */
-  private byte @Nullable [] redactStep(byte[] from, UnaryOperator<byte[]> redaction) {
+  /**
+   * Takes the next step of a rewrite of the flushed records. A flush may run between two steps.
+   *
+   * @param content returns the new content of a record, which has the same length, or null to
+   *     delete the record
+   */
+  Rewrite rewrite(Rewrite from, Function<CommittedIdempotencyRecord, byte @Nullable []> content) {
     writing.lock();
     try (var rows = new MeteredIterator(RECORDS.iterate(storage))) {
-      StorageBatch changed = new StorageBatch();
-      rows.seek(from);
+      StorageBatch changes = new StorageBatch();
+      Total before = readTotal();
+      Total next = before;
+      AccountTotals charged = readAccounts();
+      rows.seek(Objects.requireNonNull(from.nextRow()));
       for (int read = 0;
-          isInStep(rows, read) && changed.bytes() < MeteredIterator.MAX_HELD_BYTES;
+          rows.valid() && (read == 0 || !isStepFull(rows, read, changes));
           read++, rows.next()) {
-        CommittedIdempotencyRecord stored = decode(rows);
-        IdempotencyId id = stored.record().id();
-        byte[] content = redaction.apply(stored.record().content());
-        if (!Arrays.equals(content, stored.record().content())) {
-          Invariant.check(
-              content.length == stored.record().content().length,
-              "a redacted record must keep its length");
-          var redacted =
-              new IdempotencyRecord(
-                  id, stored.record().keepMs(), stored.record().account(), content);
+        IdempotencyId id = IdempotencyId.read(RECORDS.suffix(rows.key(), IdempotencyId.BYTES));
+        CommittedIdempotencyRecord stored = IdempotencyRowCodec.decodeRow(id, rows.value());
+        byte[] wanted = content.apply(stored);
+        if (wanted == null) {
+          ENDS.delete(RECORDS.delete(changes, rowKey(id)), endKey(stored));
+          charged.remove(stored);
+          next = next.plus(new Total(-1, -bytesOf(stored.record())));
+        } else if (!Arrays.equals(wanted, stored.record().content())) {
           RECORDS.put(
-              changed,
-              rowKey(id),
-              IdempotencyRecordCodec.encodeRow(
-                  new CommittedIdempotencyRecord(redacted, stored.revision(), stored.timeMs())));
+              changes, rowKey(id), IdempotencyRowCodec.encodeRow(withContent(stored, wanted)));
         }
       }
-      if (!changed.isEmpty()) {
-        storage.write(changed);
-      }
-      return rows.valid() ? rows.key() : null;
+      write(changes, next, charged, !next.equals(before));
+      expiredBytes.addAndGet(before.bytes() - next.bytes());
+      return new Rewrite(
+          rows.valid() ? rows.key() : null, from.deleted() + before.count() - next.count());
     } finally {
       writing.unlock();
     }
   }
 
-  /** Returns the record whose commit orders all nodes to drop the records above an age. */
-  public IdempotencyRecord newDropOrder(Duration age) {
-    CommittedIdempotencyRecord earlier = find(DROP_ORDER);
-    long upToMs =
-        Math.max(
-            clock.millis() - age.toMillis(),
-            earlier == null ? Long.MIN_VALUE : RECORDS.longOf(earlier.record().content()));
-    return IdempotencyRecord.of(DROP_ORDER, DROP_ORDER_KEEP, MetaRow.longs(upToMs));
+  private static boolean isStepFull(MeteredIterator rows, int read, StorageBatch changes) {
+    return read >= STEP_ROWS
+        || rows.isStepFull()
+        || changes.bytes() >= MeteredIterator.MAX_HELD_BYTES;
+  }
+
+  private static CommittedIdempotencyRecord withContent(
+      CommittedIdempotencyRecord stored, byte[] content) {
+    IdempotencyRecord old = stored.record();
+    Invariant.check(
+        content.length == old.content().length, "a redacted record must keep its length");
+    return new CommittedIdempotencyRecord(
+        new IdempotencyRecord(old.id(), old.keepMs(), old.account(), content),
+        stored.revision(),
+        stored.timeMs());
   }
 
   /**
-   * Continues the drop of the newest order that has been flushed. All records before that order
-   * have rows. Permanent records always stay.
+   * Rewrites the content of all flushed records.
    *
-   * @param mayDrop tells by its content whether the order covers a record
-   * @param maxSteps how many steps of 1,000 rows this call may take
-   * @return the number of records that this node has dropped for the order so far
+   * @param redaction returns other content of the same length, or its argument to leave the record
+   *     unchanged
    */
-  public long continueDrop(Predicate<byte[]> mayDrop, int maxSteps) {
-    long dropped = 0;
-    boolean isDone = false;
-    for (int step = 0; step < maxSteps && !isDone; step++) {
-      writing.lock();
-      try {
-        CommittedIdempotencyRecord order = findRow(DROP_ORDER);
-        if (order == null) {
-          return dropped;
-        }
-        if (order.revision() != drop.revision()) {
-          drop = new Drop(order.revision(), RECORDS.key(), 0);
-        }
-        byte[] from = drop.nextRow();
-        if (from != null) {
-          drop = dropStep(order, from, mayDrop);
-        }
-        dropped = drop.dropped();
-        isDone = drop.nextRow() == null;
-      } finally {
-        writing.unlock();
-      }
+  public void redact(UnaryOperator<byte[]> redaction) {
+    for (Rewrite at = Rewrite.START; !at.isDone(); ) {
+      at = rewrite(at, stored -> redaction.apply(stored.record().content()));
     }
-    return dropped;
-  }
-
-  @GuardedBy("writing")
-  private Drop dropStep(CommittedIdempotencyRecord order, byte[] from, Predicate<byte[]> mayDrop) {
-    long upToMs = RECORDS.longOf(order.record().content());
-    try (var rows = new MeteredIterator(RECORDS.iterate(storage))) {
-      StorageBatch deletes = new StorageBatch();
-      Total before = readTotal();
-      Total next = before;
-      AccountTotals charged = readAccounts();
-      rows.seek(from);
-      for (int read = 0; isInStep(rows, read); read++, rows.next()) {
-        CommittedIdempotencyRecord stored = decode(rows);
-        if (stored.revision() < order.revision()
-            && stored.timeMs() <= upToMs
-            && stored.record().keepMs() != Long.MAX_VALUE
-            && mayDrop.test(stored.record().content())) {
-          RECORDS.delete(deletes, rowKey(stored.record().id()));
-          ENDS.delete(deletes, endKey(stored));
-          charged.remove(stored);
-          next = next.plus(new Total(-1, -bytesOf(stored.record())));
-        }
-      }
-      write(deletes, next, charged, !deletes.isEmpty());
-      expiredBytes.addAndGet(before.bytes() - next.bytes());
-      return new Drop(
-          order.revision(),
-          rows.valid() ? rows.key() : null,
-          drop.dropped() + before.count() - next.count());
-    }
-  }
-
-  private static boolean isInStep(MeteredIterator rows, int read) {
-    return read < STEP_ROWS && rows.valid() && (read == 0 || !rows.isStepFull());
-  }
-
-  private static CommittedIdempotencyRecord decode(MeteredIterator row) {
-    return IdempotencyRecordCodec.decodeRow(
-        IdempotencyId.read(RECORDS.suffix(row.key(), IdempotencyId.BYTES)), row.value());
   }
 
   /** Removes expired idempotency records and returns how many. */
@@ -633,7 +446,7 @@ public final class IdempotencyTable implements Table {
     if (row == null) {
       return 0;
     }
-    CommittedIdempotencyRecord stored = IdempotencyRecordCodec.decodeRow(end.id(), row);
+    CommittedIdempotencyRecord stored = IdempotencyRowCodec.decodeRow(end.id(), row);
     if (stored.keptUntilMs() == end.timeMs()) {
       RECORDS.delete(rows, key);
       charged.remove(stored);

@@ -5,6 +5,7 @@ import io.varve.log.codec.MirroredRangeCodec;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.MirroredRange;
+import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
 import io.varve.mvcc.idempotency.IdempotencyTable;
 import io.varve.mvcc.table.Flush;
 import io.varve.mvcc.table.MetaRow;

@@ -27,7 +27,7 @@ public record TableState(long flushed, long keys) {
   /** The length of the row. */
   public static final int BYTES = 2 * Long.BYTES;
 
-  private static final byte[] KEY = StoreMeta.ascii("state");
+  private static final byte[] KEY = "state".getBytes(StandardCharsets.US_ASCII);
 
   /** Reads the state. A store without the row has flushed nothing. */
   public static TableState read(StorageService storage) {

@@ -1,5 +1,7 @@
 package io.varve.txn.coordination;
 
+import io.varve.mvcc.coordination.JobId;
+import io.varve.mvcc.coordination.ResourceName;
 import java.util.Objects;
 
 /**

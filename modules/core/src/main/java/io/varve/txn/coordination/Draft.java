@@ -5,6 +5,7 @@ import io.varve.log.codec.FieldWriter;
 import io.varve.model.Key;
 import io.varve.model.Value;
 import io.varve.mvcc.coordination.CoordinationTable;
+import io.varve.mvcc.coordination.RowKeys;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -14,6 +14,7 @@ import io.varve.model.capacity.TableUsage;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.coordination.CoordinationTable;
+import io.varve.mvcc.coordination.RowKeys;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -5,6 +5,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.Value;
 import io.varve.model.capacity.HeapShare;
 import io.varve.mvcc.coordination.CoordinationTable;
+import io.varve.mvcc.coordination.RowKeys;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,6 +5,12 @@ import io.varve.log.codec.FieldWriter;
 import io.varve.model.Key;
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.coordination.CoordinationTable;
+import io.varve.mvcc.coordination.Job;
+import io.varve.mvcc.coordination.JobId;
+import io.varve.mvcc.coordination.JobState;
+import io.varve.mvcc.coordination.QueueCounts;
+import io.varve.mvcc.coordination.ResourceName;
+import io.varve.mvcc.coordination.RowKeys;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.varve.txn.coordination;
 
+import io.varve.mvcc.coordination.ResourceName;
 import java.time.Duration;
 
 /**

@@ -1,6 +1,7 @@
 package io.varve.txn.coordination;
 
 import io.varve.model.Value;
+import io.varve.mvcc.coordination.ResourceName;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

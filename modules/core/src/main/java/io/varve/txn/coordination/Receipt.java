@@ -1,6 +1,7 @@
 package io.varve.txn.coordination;
 
 import io.varve.model.StoreErrors;
+import io.varve.mvcc.coordination.JobId;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -2,6 +2,7 @@ package io.varve.txn.coordination;
 
 import io.varve.model.Key;
 import io.varve.model.capacity.CallerQuota;
+import io.varve.mvcc.coordination.CoordinationErrors;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package io.varve.txn.interactive;
 
-import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
@@ -15,7 +14,8 @@ import io.varve.model.capacity.CallerShare;
 import io.varve.model.capacity.IdempotencyAccount;
 import io.varve.model.capacity.TableUsage;
 import io.varve.mvcc.MvccStore;
-import io.varve.mvcc.idempotency.IdempotencyTable;
+import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
+import io.varve.mvcc.idempotency.IdempotencyQuota;
 import io.varve.txn.CommitResult;
 import io.varve.txn.IdempotentRequests;
 import io.varve.txn.ReadPoint;
@@ -222,19 +222,19 @@ public final class TransactionRegistry {
    * capacity. Returns whether only a slot can store the outcome.
    */
   private boolean admitOutcome(String owner, boolean isNumbered) {
-    IdempotencyTable table = store.idempotency();
+    IdempotencyQuota quota = store.idempotencyQuota();
     IdempotencyAccount requests = IdempotencyAccount.ofRequests(owner);
     // The owner's share counts their open transactions too.
     long promised = owner.isEmpty() ? 0 : places.usedBy(owner);
     if (!isNumbered) {
-      table.requireCapacityBeside(requests, promised);
+      quota.requireCapacityBeside(requests, promised);
       return false;
     }
     IdempotencyAccount slots = IdempotencyAccount.ofSlots(owner);
-    if (!table.hasSlotForCommit(slots)) {
-      table.requireCapacity(slots);
+    if (!quota.hasSlotForCommit(slots)) {
+      quota.requireCapacity(slots);
     }
-    return !table.hasCapacityBeside(requests, promised);
+    return !quota.hasCapacityBeside(requests, promised);
   }
 
   /** Counts a transaction of {@code owner}, if the owner has room and {@code begin} succeeds. */

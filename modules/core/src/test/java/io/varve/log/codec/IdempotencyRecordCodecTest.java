@@ -2,12 +2,13 @@ package io.varve.log.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.StoreFailure;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
+import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
+import io.varve.mvcc.idempotency.IdempotencyRowCodec;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -91,11 +92,11 @@ final class IdempotencyRecordCodecTest {
     CommittedIdempotencyRecord kept =
         new CommittedIdempotencyRecord(STORED, 258, 1_700_000_000_000L);
 
-    byte[] row = IdempotencyRecordCodec.encodeRow(kept);
+    byte[] row = IdempotencyRowCodec.encodeRow(kept);
 
     assertThat(HexFormat.of().formatHex(row)).isEqualTo(ROW);
-    assertThat(IdempotencyRecordCodec.rowBytes(STORED)).isEqualTo(row.length);
-    assertThat(IdempotencyRecordCodec.decodeRow(ID, HexFormat.of().parseHex(ROW)))
+    assertThat(IdempotencyRowCodec.rowBytes(STORED)).isEqualTo(row.length);
+    assertThat(IdempotencyRowCodec.decodeRow(ID, HexFormat.of().parseHex(ROW)))
         .usingRecursiveComparison()
         .isEqualTo(kept);
   }
@@ -114,7 +115,7 @@ final class IdempotencyRecordCodecTest {
     byte[] bytes = HexFormat.of().parseHex(row.replace(" ", ""));
 
     StoreFailure.expect(
-        ErrorCode.STORAGE_CORRUPTED, () -> IdempotencyRecordCodec.decodeRow(ID, bytes));
+        ErrorCode.STORAGE_CORRUPTED, () -> IdempotencyRowCodec.decodeRow(ID, bytes));
   }
 
   @ParameterizedTest(name = "seed={0}")
@@ -175,7 +176,7 @@ final class IdempotencyRecordCodecTest {
     var charged = new IdempotencyRecord(new IdempotencyId(0, 0), 2, 1_001, new byte[] {7});
     ByteBuffer logged = ByteBuffer.allocate(IdempotencyRecordCodec.size(List.of(charged)));
     IdempotencyRecordCodec.write(logged, List.of(charged));
-    byte[] row = IdempotencyRecordCodec.encodeRow(new CommittedIdempotencyRecord(charged, 1, 1));
+    byte[] row = IdempotencyRowCodec.encodeRow(new CommittedIdempotencyRecord(charged, 1, 1));
 
     assertThat(logged.array()).asHexString().isEqualTo("00".repeat(16) + "00E907" + "02" + "0107");
     assertThat(row)
@@ -184,7 +185,7 @@ final class IdempotencyRecordCodecTest {
     assertThat(
             List.of(
                 IdempotencyRecordCodec.read(logged.flip()).getFirst(),
-                IdempotencyRecordCodec.decodeRow(charged.id(), row).record()))
+                IdempotencyRowCodec.decodeRow(charged.id(), row).record()))
         .usingRecursiveFieldByFieldElementComparator()
         .containsOnly(charged);
   }

@@ -2,8 +2,6 @@ package io.varve.mvcc.idempotency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.log.codec.IdempotencyRecordCodec;
-import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.mvcc.ManualClock;
@@ -39,7 +37,7 @@ final class IdempotencyExpiryTest {
           }
         };
     var clock = new ManualClock(END_MS);
-    var table = new IdempotencyTable(counting, clock, clock, IdempotencyLimits.DEFAULTS, List::of);
+    var table = new IdempotencyTable(counting, clock, clock, List::of);
 
     assertThat(table.expireOverdue()).isEqualTo(RECORDS);
 
@@ -55,7 +53,7 @@ final class IdempotencyExpiryTest {
     for (int i = 0; i < RECORDS; i++) {
       var id = new IdempotencyId(0, i);
       var record = new IdempotencyRecord(id, END_MS, new byte[CONTENT_BYTES]);
-      byte[] row = IdempotencyRecordCodec.encodeRow(new CommittedIdempotencyRecord(record, 1, 0));
+      byte[] row = IdempotencyRowCodec.encodeRow(new CommittedIdempotencyRecord(record, 1, 0));
       rows.put(ColumnFamily.META, key(new MetaRow("outcome/").key(), id), row);
       rows.put(ColumnFamily.META, key(endPrefix, id), MetaRow.longs(row.length));
       bytes += row.length;

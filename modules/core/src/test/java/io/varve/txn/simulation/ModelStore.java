@@ -1,7 +1,6 @@
 package io.varve.txn.simulation;
 
 import io.varve.log.Write;
-import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.Entry;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
@@ -17,6 +16,7 @@ import io.varve.model.history.RangeMap;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.SafePoints;
+import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
 import io.varve.mvcc.prune.PruneRule;
 import java.time.Duration;
 import java.util.ArrayList;

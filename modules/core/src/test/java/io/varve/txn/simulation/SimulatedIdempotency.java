@@ -2,9 +2,9 @@ package io.varve.txn.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.model.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
+import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
 import io.varve.mvcc.idempotency.IdempotencyTable;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageIterator;

@@ -1,4 +1,4 @@
-package io.varve.txn.coordination;
+package io.varve.mvcc.coordination;
 
 import io.varve.log.codec.FieldReader;
 import io.varve.log.codec.FieldWriter;
@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param callerId the caller whose share the lease uses; empty without authentication, and in a row
  *     that ends before this field
  */
-record Lease(
+public record Lease(
     long token,
     String storeId,
     String requestId,
@@ -24,7 +24,7 @@ record Lease(
     Duration duration,
     String callerId) {
 
-  static Lease decode(Value row) {
+  public static Lease decode(Value row) {
     return FieldReader.read(
         "the row of a lease",
         ByteBuffer.wrap(row.array()),
@@ -40,7 +40,7 @@ record Lease(
                 in.hasMore() ? in.text() : ""));
   }
 
-  FieldWriter encode() {
+  public FieldWriter encode() {
     return new FieldWriter()
         .number(token)
         .text(storeId)
@@ -52,7 +52,7 @@ record Lease(
         .text(callerId);
   }
 
-  Lease renewed(long nowMs, Duration next) {
+  public Lease renewed(long nowMs, Duration next) {
     return new Lease(token, storeId, requestId, owner, grantedMs, nowMs, next, callerId);
   }
 }

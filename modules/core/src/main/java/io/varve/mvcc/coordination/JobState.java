@@ -1,4 +1,4 @@
-package io.varve.txn.coordination;
+package io.varve.mvcc.coordination;
 
 /** The states of a job. */
 public enum JobState {

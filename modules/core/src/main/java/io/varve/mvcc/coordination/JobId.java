@@ -1,4 +1,4 @@
-package io.varve.txn.coordination;
+package io.varve.mvcc.coordination;
 
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record JobId(long revision, int number) implements Comparable<JobId> {
 
-  static final int BYTES = Long.BYTES + Integer.BYTES;
+  public static final int BYTES = Long.BYTES + Integer.BYTES;
 
   private static final Pattern TEXT = Pattern.compile("([0-9]{16})-([0-9]{6,9})");
 

@@ -1,4 +1,4 @@
-package io.varve.model.history;
+package io.varve.mvcc.holds;
 
 import java.time.Duration;
 

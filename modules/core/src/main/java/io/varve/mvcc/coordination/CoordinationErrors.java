@@ -1,4 +1,4 @@
-package io.varve.txn.coordination;
+package io.varve.mvcc.coordination;
 
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
@@ -32,7 +32,7 @@ public final class CoordinationErrors {
             .formatted(lock));
   }
 
-  static StoreException requestIdUsed() {
+  public static StoreException requestIdUsed() {
     return StoreErrors.of(
         ErrorCode.CALL_FINISHED,
         "The request with this requestId was released. Use a new id for each wait.");

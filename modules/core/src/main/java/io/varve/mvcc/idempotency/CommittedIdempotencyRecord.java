@@ -1,4 +1,6 @@
-package io.varve.model;
+package io.varve.mvcc.idempotency;
+
+import io.varve.model.IdempotencyRecord;
 
 /**
  * An idempotency record with the revision and time of its commit.

@@ -1,4 +1,4 @@
-package io.varve.txn.coordination;
+package io.varve.mvcc.coordination;
 
 import io.varve.log.codec.FieldReader;
 import io.varve.log.codec.FieldWriter;
@@ -19,7 +19,7 @@ public record QueueCounts(long ready, long running, long delayed, long dead) {
         "a number of jobs must not be negative");
   }
 
-  static QueueCounts decode(@Nullable Value row) {
+  public static QueueCounts decode(@Nullable Value row) {
     return row == null
         ? ZERO
         : FieldReader.read(
@@ -28,7 +28,7 @@ public record QueueCounts(long ready, long running, long delayed, long dead) {
             in -> new QueueCounts(in.number(), in.number(), in.number(), in.number()));
   }
 
-  FieldWriter encode() {
+  public FieldWriter encode() {
     return new FieldWriter().number(ready).number(running).number(delayed).number(dead);
   }
 
@@ -53,7 +53,7 @@ public record QueueCounts(long ready, long running, long delayed, long dead) {
         ready + other.ready, running + other.running, delayed + other.delayed, dead + other.dead);
   }
 
-  QueueCounts plus(JobState state, long jobs) {
+  public QueueCounts plus(JobState state, long jobs) {
     return switch (state) {
       case READY -> new QueueCounts(ready + jobs, running, delayed, dead);
       case RUNNING -> new QueueCounts(ready, running + jobs, delayed, dead);

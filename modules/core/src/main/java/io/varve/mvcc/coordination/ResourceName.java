@@ -1,4 +1,4 @@
-package io.varve.txn.coordination;
+package io.varve.mvcc.coordination;
 
 import io.varve.model.Key;
 import io.varve.model.StoreErrors;

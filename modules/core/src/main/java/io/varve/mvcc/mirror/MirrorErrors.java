@@ -1,20 +1,14 @@
-package io.varve.model;
+package io.varve.mvcc.mirror;
 
+import io.varve.model.MirroredRange;
+import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 
 /** Creates the errors of ranges that are mirrored from another store. */
 public final class MirrorErrors {
   private MirrorErrors() {}
-
-  public static StoreException mirrored(MirroredRange range) {
-    return error(
-        ErrorCode.RANGE_IS_MIRRORED,
-        ("Keys with the prefix %s are mirrored from another store by the mirror %s. Write them to"
-                + " that store, or detach the mirror.")
-            .formatted(range.prefix(), range.mirror()),
-        range.mirror());
-  }
 
   public static StoreException overlapping(MirroredRange range, MirroredRange other) {
     return error(

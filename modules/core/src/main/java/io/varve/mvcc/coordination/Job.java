@@ -1,4 +1,4 @@
-package io.varve.txn.coordination;
+package io.varve.mvcc.coordination;
 
 import io.varve.log.codec.FieldReader;
 import io.varve.log.codec.FieldWriter;
@@ -25,15 +25,15 @@ public record Job(
    */
   public record Attempts(long deliveries, long failures, long abandoned, String error) {
 
-    static final Attempts NONE = new Attempts(0, 0, 0, "");
+    public static final Attempts NONE = new Attempts(0, 0, 0, "");
 
     private static final int MAX_ERROR_CHARS = 1_000;
 
-    Attempts plusDeliveries(int change) {
+    public Attempts plusDeliveries(int change) {
       return new Attempts(deliveries + change, failures, abandoned, error);
     }
 
-    Attempts plusFailure(String reason) {
+    public Attempts plusFailure(String reason) {
       return new Attempts(
           deliveries,
           failures + 1,
@@ -41,12 +41,12 @@ public record Job(
           reason.substring(0, Math.min(reason.length(), MAX_ERROR_CHARS)));
     }
 
-    Attempts plusAbandoned() {
+    public Attempts plusAbandoned() {
       return new Attempts(deliveries, failures, abandoned + 1, error);
     }
   }
 
-  static Job decode(JobState state, Key key, Value row) {
+  public static Job decode(JobState state, Key key, Value row) {
     return FieldReader.read(
         "the row of a job",
         ByteBuffer.wrap(row.array()),
@@ -60,7 +60,7 @@ public record Job(
                 new Attempts(in.number(), in.number(), in.number(), in.text())));
   }
 
-  FieldWriter encode() {
+  public FieldWriter encode() {
     return new FieldWriter()
         .number(timeMs)
         .number(valueBytes)
@@ -70,11 +70,11 @@ public record Job(
         .text(attempts.error);
   }
 
-  Key key() {
+  public Key key() {
     return RowKeys.job(state, queue, id);
   }
 
-  Job with(JobState next, long nextTimeMs, Attempts nextAttempts) {
+  public Job with(JobState next, long nextTimeMs, Attempts nextAttempts) {
     return new Job(queue, id, next, nextTimeMs, valueBytes, nextAttempts);
   }
 }

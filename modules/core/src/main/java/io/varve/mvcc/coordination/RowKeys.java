@@ -1,8 +1,7 @@
-package io.varve.txn.coordination;
+package io.varve.mvcc.coordination;
 
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
-import io.varve.mvcc.coordination.CoordinationTable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -21,49 +20,49 @@ import java.nio.charset.StandardCharsets;
  * job: | queue | 00 | revision of its id, 8 bytes | number, 4 |
  * </pre>
  */
-final class RowKeys {
+public final class RowKeys {
 
-  static final Key IN_USE = Key.of("A");
-  static final Key LOCKS = Key.of("L");
-  static final Key QUEUES = Key.of("Q");
-  static final Key CLAIMS = Key.of("H");
-  static final Key TIMERS = Key.of("T");
+  public static final Key IN_USE = Key.of("A");
+  public static final Key LOCKS = Key.of("L");
+  public static final Key QUEUES = Key.of("Q");
+  public static final Key CLAIMS = Key.of("H");
+  public static final Key TIMERS = Key.of("T");
 
   private RowKeys() {}
 
-  static Key lock(ResourceName lock) {
+  public static Key lock(ResourceName lock) {
     return join(LOCKS, lock.key());
   }
 
-  static Key queue(ResourceName queue) {
+  public static Key queue(ResourceName queue) {
     return join(QUEUES, queue.key());
   }
 
   /** Returns the rows of {@link #LOCKS} or {@link #QUEUES} whose names lie in a range. */
-  static KeyRange named(Key kind, KeyRange names) {
+  public static KeyRange named(Key kind, KeyRange names) {
     return new KeyRange(
         join(kind, names.first()),
         names.end() == null ? KeyRange.prefix(kind).end() : join(kind, names.end()));
   }
 
   /** Returns the prefix of the jobs of a queue in one state. */
-  static Key jobs(JobState state, ResourceName queue) {
+  public static Key jobs(JobState state, ResourceName queue) {
     return Key.of(state.rowKind + queue.text() + '\0');
   }
 
-  static Key job(JobState state, ResourceName queue, JobId id) {
+  public static Key job(JobState state, ResourceName queue, JobId id) {
     return ofJob(new byte[] {(byte) state.rowKind}, queue, id);
   }
 
-  static Key claim(ResourceName queue, JobId id) {
+  public static Key claim(ResourceName queue, JobId id) {
     return ofJob(CLAIMS.array(), queue, id);
   }
 
-  static Key value(Job job) {
+  public static Key value(Job job) {
     return ofJob(CoordinationTable.JOB_VALUES.array(), job.queue(), job.id());
   }
 
-  static Key timer(Job job) {
+  public static Key timer(Job job) {
     byte[] head =
         ByteBuffer.allocate(1 + Long.BYTES).put(TIMERS.array()).putLong(job.timeMs()).array();
     return ofJob(head, job.queue(), job.id());
@@ -81,7 +80,7 @@ final class RowKeys {
             .array());
   }
 
-  static Key join(Key first, Key second) {
+  public static Key join(Key first, Key second) {
     return Key.wrap(
         ByteBuffer.allocate(first.length() + second.length())
             .put(first.array())
@@ -90,12 +89,12 @@ final class RowKeys {
   }
 
   /** Returns the name in the row of a lock or a queue. */
-  static ResourceName nameOf(Key row) {
+  public static ResourceName nameOf(Key row) {
     return name(row, 1, row.length());
   }
 
   /** Returns the queue in any row of a job. */
-  static ResourceName queueOf(Key row) {
+  public static ResourceName queueOf(Key row) {
     return name(row, row.startsWith(TIMERS) ? 1 + Long.BYTES : 1, row.length() - 1 - JobId.BYTES);
   }
 
@@ -103,12 +102,12 @@ final class RowKeys {
     return new ResourceName(new String(row.array(), from, to - from, StandardCharsets.UTF_8));
   }
 
-  static JobId idOf(Key row) {
+  public static JobId idOf(Key row) {
     ByteBuffer id = ByteBuffer.wrap(row.array()).position(row.length() - JobId.BYTES);
     return new JobId(id.getLong(), id.getInt());
   }
 
-  static long dueMsOf(Key timer) {
+  public static long dueMsOf(Key timer) {
     return ByteBuffer.wrap(timer.array()).getLong(1);
   }
 }
