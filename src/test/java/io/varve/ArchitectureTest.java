@@ -21,19 +21,29 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaStaticInitializer;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.Internal;
+import io.varve.mvcc.Eraser;
 import io.varve.mvcc.MvccStore;
+import io.varve.mvcc.prune.GarbageCompactor;
+import io.varve.mvcc.table.MetaRow;
+import io.varve.mvcc.table.Table;
+import io.varve.storage.ColumnFamily;
 import io.varve.store.SessionTransactionManager;
 import io.varve.store.StoreManager;
 import io.varve.store.StoreSession;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.WriteView;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
+import java.lang.reflect.Field;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -42,6 +52,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.Timer;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.NullMarked;
@@ -55,7 +66,8 @@ final class ArchitectureTest {
 
   /**
    * Which layers a layer may use. A layer is a listed package with its sub-packages, except for
-   * those that are listed themselves. A package outside of all layers breaks the build.
+   * those that are listed themselves. A layer may also use a single package of another layer. A
+   * package outside of all layers breaks the build.
    */
   private static final Map<String, Set<String>> MAY_USE =
       Map.ofEntries(
@@ -85,7 +97,7 @@ final class ArchitectureTest {
                   "txn",
                   "backpressure",
                   "checkpoint")),
-          Map.entry("mirror", Set.of("model", "log", "txn", "store", "client")),
+          Map.entry("mirror", Set.of("model", "mvcc.mirror", "log", "txn", "store", "client")),
           Map.entry("checkpoint", Set.of("model", "storage", "mvcc", "migration", "txn")),
           Map.entry(
               "backup",
@@ -155,7 +167,14 @@ final class ArchitectureTest {
           Map.entry("web.json", Set.of("model", "web.limits", "web.request")),
           Map.entry(
               "web.idempotency",
-              Set.of("model", "txn", "store", "security.access", "web.http", "web.request")),
+              Set.of(
+                  "model",
+                  "mvcc.idempotency",
+                  "txn",
+                  "store",
+                  "security.access",
+                  "web.http",
+                  "web.request")),
           Map.entry(
               "web.auth",
               Set.of(
@@ -173,6 +192,10 @@ final class ArchitectureTest {
               "web.problem",
               Set.of(
                   "model",
+                  "mvcc.holds",
+                  "mvcc.idempotency",
+                  "mvcc.mirror",
+                  "mvcc.coordination",
                   "txn",
                   "store",
                   "tracing",
@@ -291,6 +314,7 @@ final class ArchitectureTest {
               "web.coordination",
               Set.of(
                   "model",
+                  "mvcc.coordination",
                   "txn",
                   "store",
                   "security.access",
@@ -502,8 +526,8 @@ final class ArchitectureTest {
         (name, allowed) -> {
           String[] forbidden =
               packagesOf(MAIN).stream()
-                  .filter(
-                      other -> !layerOf(other).equals(name) && !allowed.contains(layerOf(other)))
+                  .filter(other -> !layerOf(other).equals(name))
+                  .filter(other -> !allowed.contains(layerOf(other)) && !allowed.contains(other))
                   .map(ArchitectureTest::qualified)
                   .toArray(String[]::new);
           check(
@@ -535,6 +559,80 @@ final class ArchitectureTest {
             // VarveClient hands out the types of all its packages, and these use its values.
             .ignoreDependency(inLayers("client"), inLayers("client"))
             .because("packages in a cycle are one package"));
+  }
+
+  @Test
+  void eachKindOfRow_hasOneOwner_andIsDocumented() throws Exception {
+    Map<String, String> owners = new TreeMap<>();
+    for (JavaClass type : MAIN.that(not(inLayers("migration")))) {
+      for (JavaField field : type.getFields()) {
+        if (field.getRawType().isEquivalentTo(MetaRow.class)
+            && field.getModifiers().contains(JavaModifier.STATIC)) {
+          assertThat(field.getModifiers()).as(field.getFullName()).contains(JavaModifier.PRIVATE);
+          Field constant = field.reflect();
+          constant.setAccessible(true);
+          String name = ((MetaRow) constant.get(null)).name();
+          assertThat(owners.put(name, type.getName())).as("another owner of " + name).isNull();
+        }
+      }
+    }
+
+    String page = Files.readString(Path.of("docs/reference/on-disk-format.md"));
+    assertThat(owners.keySet())
+        .contains("format", "outcome/", "hold/")
+        .allSatisfy(name -> assertThat(page).contains("`" + name + "`"))
+        .as("a slash ends a name, so that no kind contains another")
+        .allMatch(name -> name.matches("[a-z-]+/?"));
+  }
+
+  @Test
+  void rowsOfMeta_areReachedOnlyThroughTheirOwners() {
+    check(
+        noClasses()
+            .that(not(inLayers("migration")))
+            .should()
+            .callConstructorWhere(
+                DescribedPredicate.describe(
+                    "a MetaRow is made outside of a constant",
+                    call ->
+                        call.getTargetOwner().isEquivalentTo(MetaRow.class)
+                            && !(call.getOrigin() instanceof JavaStaticInitializer))));
+    check(
+        noClasses()
+            .that(not(inLayers("migration", "storage", "storage.rocksdb")))
+            .and()
+            .doNotBelongToAnyOf(MetaRow.class)
+            .and() // these deal with its files, and read no row
+            .doNotBelongToAnyOf(GarbageCompactor.class, Eraser.class)
+            .and()
+            .doNotHaveSimpleName("SstDamage")
+            .should()
+            .accessField(ColumnFamily.class, "META"));
+  }
+
+  @Test
+  void commitsAndFlushes_nameNoTable() {
+    check(
+        noClasses()
+            .that()
+            .resideInAPackage(qualified("mvcc.flush"))
+            .or()
+            .haveSimpleName("StoreCommitObserver")
+            .should()
+            .dependOnClassesThat(JavaClass.Predicates.implement(Table.class))
+            .because("they walk the list of tables in StoreParts"));
+  }
+
+  @Test
+  void constructorsOfTheEngine_takeAtMostEightArguments() {
+    assertThat(
+            MAIN.stream()
+                .filter(type -> rootOf(type).equals(rootOf(MAIN.get(MvccStore.class))))
+                .flatMap(type -> type.getConstructors().stream()))
+        .isNotEmpty()
+        .filteredOn(constructor -> constructor.getRawParameterTypes().size() > 8)
+        .extracting(JavaCodeUnit::getFullName)
+        .isEmpty();
   }
 
   @Test
@@ -825,6 +923,12 @@ final class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage("java.util.logging..", "org.apache.commons.logging..")
             .because("there is one logging interface, SLF4J"));
+  }
+
+  /** Returns the directory or the jar that a class was loaded from. */
+  private static String rootOf(JavaClass type) {
+    String uri = type.getSource().orElseThrow().getUri().toString();
+    return uri.substring(0, uri.lastIndexOf("/io/varve/"));
   }
 
   private static void check(ArchRule rule) {

@@ -17,8 +17,6 @@ import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.RestorePreparer;
-import io.varve.mvcc.schema.StoreMeta;
-import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.rocksdb.RocksDbSettings;

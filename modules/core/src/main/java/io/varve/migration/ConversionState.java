@@ -1,13 +1,12 @@
 package io.varve.migration;
 
-import java.nio.charset.StandardCharsets;
 import io.varve.model.Key;
-import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TableState;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

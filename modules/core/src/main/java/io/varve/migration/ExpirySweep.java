@@ -1,10 +1,9 @@
 package io.varve.migration;
 
-import io.varve.mvcc.table.MetaRow;
 import io.varve.model.Key;
-import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;

@@ -16,7 +16,6 @@ import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
-import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.StorageIterator;
 import java.io.IOException;

@@ -1,24 +1,22 @@
 package io.varve.migration;
 
-import io.varve.mvcc.table.MetaRow;
-import io.varve.mvcc.prune.RetentionTable;
-import io.varve.mvcc.idempotency.IdempotencyRowCodec;
 import static java.util.Objects.requireNonNullElse;
 
 import io.varve.log.LogRecord;
-import io.varve.log.codec.IdempotencyRecordCodec;
 import io.varve.log.codec.RetentionCodec;
-import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.StoreErrors;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionState;
 import io.varve.mvcc.MvccSettings;
-import io.varve.mvcc.schema.LostRevisionTable;
+import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
+import io.varve.mvcc.idempotency.IdempotencyRowCodec;
 import io.varve.mvcc.mirror.MirroredRangeTable;
+import io.varve.mvcc.prune.RetentionTable;
+import io.varve.mvcc.schema.LostRevisionTable;
 import io.varve.mvcc.schema.StoreFormat;
-import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import java.nio.ByteBuffer;
@@ -76,7 +74,6 @@ final class OlderRows {
     CommittedIdempotencyRecord stored =
         IdempotencyRowCodec.decodeRow(MirroredRangeTable.RECORD_ID, row);
     var lost = new LostRevisionTable(store.storage(), store.clock());
-    lost.load();
     boolean isLost = lost.ranges().stream().anyMatch(range -> range.contains(stored.revision()));
     return OlderStore.put("mirrored-ranges", isLost ? new byte[0] : stored.record().content());
   }

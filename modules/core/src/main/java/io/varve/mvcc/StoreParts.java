@@ -24,11 +24,6 @@ import io.varve.mvcc.erasure.ErasureTable;
 import io.varve.mvcc.expiry.ExpiryTable;
 import io.varve.mvcc.flush.CompactionPostponement;
 import io.varve.mvcc.flush.Flusher;
-import io.varve.mvcc.prune.Pruner;
-import io.varve.mvcc.prune.GarbageCompactor;
-import io.varve.mvcc.prune.PruneSafePoint;
-import io.varve.mvcc.prune.LogTrimmer;
-import io.varve.mvcc.prune.PruneProgress;
 import io.varve.mvcc.holds.HoldTable;
 import io.varve.mvcc.holds.RevisionHolds;
 import io.varve.mvcc.idempotency.IdempotencyTable;
@@ -43,7 +38,6 @@ import io.varve.mvcc.prune.PruneSafePoint;
 import io.varve.mvcc.prune.PruneStep;
 import io.varve.mvcc.prune.Pruner;
 import io.varve.mvcc.prune.RetentionTable;
-import io.varve.mvcc.prune.TableConversion;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.CommitTimes;
 import io.varve.mvcc.read.LogPins;
@@ -253,8 +247,7 @@ final class StoreParts {
     var trimmer =
         new LogTrimmer(
             commitLog, settings.log(), pins, holds::lowestFrom, storeId, settings.logs().backup());
-    var collector =
-        new Pruner(step, memTables, pruneProgress, changes, trimmer, lost, sideTables);
+    var collector = new Pruner(step, memTables, pruneProgress, changes, trimmer, lost, sideTables);
     maintenance =
         new MaintenanceCoordinator(
             flusher,

@@ -1,15 +1,9 @@
 package io.varve.migration;
 
-import java.nio.charset.StandardCharsets;
-import io.varve.mvcc.prune.RetentionTable;
-import io.varve.mvcc.idempotency.IdempotencyRowCodec;
-import io.varve.mvcc.table.MetaRow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.log.codec.IdempotencyRecordCodec;
 import io.varve.log.codec.VersionValueCodec;
-import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
@@ -20,9 +14,12 @@ import io.varve.model.api.ErrorCode;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.RetentionState;
 import io.varve.model.history.SafePoints;
+import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
+import io.varve.mvcc.idempotency.IdempotencyRowCodec;
 import io.varve.mvcc.mirror.MirroredRangeTable;
-import io.varve.mvcc.schema.StoreMeta;
+import io.varve.mvcc.prune.RetentionTable;
 import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageBatch;
@@ -30,6 +27,7 @@ import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
@@ -114,9 +112,7 @@ final class OlderRowsTest {
             ? List.of(new MirroredRange("a", Key.of("a/"), Key.of("s/")))
             : List.of();
     assertMigrated(
-        storage ->
-            assertThat(new MirroredRangeTable(new StoreMeta(storage)).ranges())
-                .isEqualTo(expected));
+        storage -> assertThat(new MirroredRangeTable(storage).ranges()).isEqualTo(expected));
   }
 
   @ParameterizedTest

@@ -1,7 +1,5 @@
 package io.varve.migration;
 
-import java.nio.charset.StandardCharsets;
-import io.varve.mvcc.table.MetaRow;
 import static io.varve.migration.KilledMigration.row;
 import static io.varve.migration.KilledMigration.rows;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,10 +12,10 @@ import io.varve.model.Value;
 import io.varve.model.api.ErrorCode;
 import io.varve.mvcc.read.TableComparison;
 import io.varve.mvcc.schema.CurrentRow;
-import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TableState;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
+import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.SstIngestion;
@@ -26,6 +24,7 @@ import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -221,7 +220,8 @@ final class TableConversionTest {
     history.put("\0\0flushed".getBytes(StandardCharsets.US_ASCII), MetaRow.longs(FLUSHED));
     try (var engine = RocksDbStorageService.open(database())) {
       engine.write(OlderStore.put("format", ByteBuffer.allocate(4).putInt(7).array()));
-      engine.write(OlderStore.put("store-id", "0000000000000001".getBytes(StandardCharsets.US_ASCII)));
+      engine.write(
+          OlderStore.put("store-id", "0000000000000001".getBytes(StandardCharsets.US_ASCII)));
       ingest(engine, ColumnFamily.VERSIONS, history);
     }
   }

@@ -1,6 +1,5 @@
 package io.varve.mvcc.erasure;
 
-import io.varve.embedded.Version;
 import io.varve.model.KeyRange;
 import io.varve.model.Value;
 import io.varve.model.history.Erasure;

@@ -88,8 +88,7 @@ final class FlushIngestion {
       history.commit();
     }
     long keys = before.keys() + writers.stream().mapToLong(writer -> writer.addedKeys).sum();
-    long freedBytes =
-        flush.writeCurrentRows(writers.getLast().currentRows);
+    long freedBytes = flush.writeCurrentRows(writers.getLast().currentRows);
     var after = new TableState(flush.memTables().lastRevision(), keys);
     after.addTo(writers.getLast().currentRows);
     tables.commit(current, after);

@@ -5,8 +5,6 @@ import io.varve.log.codec.MirroredRangeCodec;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.MirroredRange;
-import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
-import io.varve.mvcc.idempotency.IdempotencyTable;
 import io.varve.mvcc.table.Flush;
 import io.varve.mvcc.table.MetaRow;
 import io.varve.mvcc.table.Table;
@@ -36,7 +34,7 @@ public final class MirroredRangeTable implements Table {
     return ranges;
   }
 
- @Override
+  @Override
   public void addRows(Flush flush) {
     flush
         .memTables()

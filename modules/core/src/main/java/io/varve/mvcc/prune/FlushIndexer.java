@@ -16,7 +16,6 @@ import io.varve.mvcc.index.RunWriter;
 import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.mvcc.table.Flush;
-import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedRowWriter;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;

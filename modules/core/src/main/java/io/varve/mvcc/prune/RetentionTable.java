@@ -6,8 +6,6 @@ import io.varve.commit.Watermarks;
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.log.codec.RetentionCodec;
-import io.varve.model.KeyRange;
-import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.RetentionState;
 import io.varve.model.history.SafePoints;
@@ -18,7 +16,6 @@ import io.varve.mvcc.table.Table;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -26,7 +23,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * The state of retention that results from the records of the log. Thread-safe. Its row in {@code meta}:
+ * The state of retention that results from the records of the log. Thread-safe. Its row in {@code
+ * meta}:
  *
  * <pre>
  * retention-state | state of {@link RetentionCodec} |

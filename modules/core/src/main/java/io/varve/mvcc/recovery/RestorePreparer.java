@@ -13,7 +13,6 @@ import io.varve.mvcc.schema.ServerFeatures;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.TimeIndex;
 import io.varve.mvcc.schema.VersionedKeyCodec;
-import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;

@@ -1,23 +1,13 @@
 package io.varve.mvcc.schema;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.varve.log.Commit;
 import io.varve.log.LogIdentity;
 import io.varve.model.Revision;
 import io.varve.model.StoreId;
-import io.varve.model.history.Hold;
-import io.varve.model.history.RetentionPolicy;
-import io.varve.model.history.RetentionState;
-import io.varve.model.history.SafePoints;
-import io.varve.model.status.LostRevisions;
-import io.varve.storage.ColumnFamily;
 import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

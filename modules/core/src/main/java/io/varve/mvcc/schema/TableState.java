@@ -1,7 +1,7 @@
 package io.varve.mvcc.schema;
 
-import io.varve.mvcc.table.MetaRow;
 import io.varve.model.StoreErrors;
+import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedRowWriter;
 import io.varve.storage.StorageService;

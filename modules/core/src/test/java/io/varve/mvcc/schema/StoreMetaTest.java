@@ -1,38 +1,38 @@
 package io.varve.mvcc.schema;
 
-import java.util.concurrent.locks.ReentrantLock;
-import io.varve.commit.Watermarks;
-import io.varve.mvcc.table.Table;
-import io.varve.log.LogRecord;
-import io.varve.memtable.ImmutableMemTables;
-import io.varve.model.history.Retention;
-import io.varve.memtable.MemTables;
-import java.time.Duration;
-import io.varve.mvcc.table.Flush;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.commit.Watermarks;
+import io.varve.log.LogRecord;
+import io.varve.memtable.ImmutableMemTables;
+import io.varve.memtable.MemTables;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.StoreId;
 import io.varve.model.api.ErrorCode;
+import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.SafePoints;
 import io.varve.model.status.LostRevisions;
 import io.varve.mvcc.prune.RetentionTable;
+import io.varve.mvcc.table.Flush;
 import io.varve.mvcc.table.MetaRow;
 import io.varve.mvcc.table.Recovery;
+import io.varve.mvcc.table.Table;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,7 +60,9 @@ final class StoreMetaTest {
       lock.unlock();
     }
     var _ = memTables.freeze();
-    var _ = Flush.writeRows(storage, List.of(table), new ImmutableMemTables(memTables.view().immutable()));
+    var _ =
+        Flush.writeRows(
+            storage, List.of(table), new ImmutableMemTables(memTables.view().immutable()));
   }
 
   private void restore(StoreId id, LostRevisions gone, @Nullable String replacedLog) {
