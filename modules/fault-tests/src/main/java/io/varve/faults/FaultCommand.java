@@ -72,7 +72,7 @@ abstract class FaultCommand implements Callable<Integer> {
   /** Creates the directory of the nodes, and makes sure that an interrupted run leaves no node. */
   Path beginRun() throws IOException {
     Path directory = Files.createTempDirectory(Files.createDirectories(out), "run-");
-    print("The report and the logs of the nodes go to " + directory + ".");
+    print("The logs and other files of this run go to " + directory + ".");
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(

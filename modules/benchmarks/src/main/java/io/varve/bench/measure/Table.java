@@ -14,9 +14,7 @@ import java.util.stream.Stream;
 import org.apache.commons.csv.CSVFormat;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Rows of named cells, as text or as CSV. A cell with NaN is empty, and empty columns are left out.
- */
+/** Rows of named cells, as text or as CSV. A cell with NaN is empty. */
 public record Table(List<Map<String, Object>> rows) {
 
   public Table() {
@@ -30,22 +28,21 @@ public record Table(List<Map<String, Object>> rows) {
   }
 
   private List<String> columns() {
-    return rows.stream()
-        .flatMap(row -> row.keySet().stream())
-        .distinct()
-        .filter(column -> rows.stream().anyMatch(row -> !isEmpty(row.get(column))))
-        .toList();
+    return rows.stream().flatMap(row -> row.keySet().stream()).distinct().toList();
   }
 
   private static boolean isEmpty(@Nullable Object cell) {
     return cell == null || cell.equals(Double.NaN);
   }
 
-  /** Prints the table as Markdown with aligned columns. */
+  /** Prints the table as Markdown with aligned columns, and without the empty ones. */
   public void print() {
     String[] lines = new String[rows.size() + 2];
     Arrays.fill(lines, "|");
     for (String column : columns()) {
+      if (rows.stream().allMatch(row -> isEmpty(row.get(column)))) {
+        continue;
+      }
       List<String> cells =
           Stream.concat(Stream.of(column, "--:"), rows.stream().map(row -> text(row.get(column))))
               .toList();
