@@ -1,17 +1,16 @@
 package io.varve.backup;
 
 import io.varve.model.api.StoreException;
+import io.varve.model.io.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.Reader;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
@@ -92,7 +91,7 @@ final class DirectoryObjectStore implements ObjectStore {
     Path target = root.resolve(path);
     Path directory = Objects.requireNonNull(target.getParent());
     try {
-      createDirectory(directory.toAbsolutePath());
+      DurableFiles.createDirectories(directory);
       Path unfinished =
           Files.createTempFile(Files.createDirectories(root.resolve(UNFINISHED)), "", "");
       try {
@@ -104,7 +103,7 @@ final class DirectoryObjectStore implements ObjectStore {
       } finally {
         Files.deleteIfExists(unfinished);
       }
-      sync(directory);
+      DurableFiles.sync(directory);
     } catch (IOException e) {
       throw unavailable(e);
     }
@@ -115,30 +114,15 @@ final class DirectoryObjectStore implements ObjectStore {
         OutputStream target = Files.newOutputStream(file)) {
       source.transferTo(target);
     }
-    sync(file);
+    DurableFiles.sync(file);
   }
 
   /** Creates an empty directory and its parents, durably. */
   void createDirectory(String name) {
     try {
-      createDirectory(root.resolve(name).toAbsolutePath());
+      DurableFiles.createDirectories(root.resolve(name));
     } catch (IOException e) {
       throw unavailable(e);
-    }
-  }
-
-  private static void createDirectory(Path directory) throws IOException {
-    Path parent = directory.getParent();
-    if (parent != null && !Files.isDirectory(directory)) {
-      createDirectory(parent);
-      Files.createDirectories(directory);
-      sync(parent);
-    }
-  }
-
-  private static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
     }
   }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.cluster.TestCluster.Node;
-import io.varve.cluster.raft.DurableFiles;
 import io.varve.cluster.standalone.RaftDirectoryRemoval;
 import io.varve.cluster.standalone.StartCheck;
 import io.varve.model.Key;
@@ -15,6 +14,7 @@ import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
+import io.varve.model.io.DurableFiles;
 import io.varve.store.StoreManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.options.TransactionOptions;

@@ -2,11 +2,11 @@ package io.varve.checkpoint;
 
 import io.varve.model.StoreErrors;
 import io.varve.model.api.StoreException;
+import io.varve.model.io.DurableFiles;
 import io.varve.model.io.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +60,7 @@ final class FileOperations {
         file,
         () -> {
           try (FileChannel channel = newFile(file)) {
-            writeAll(channel, ByteBuffer.wrap(content));
+            Channels.newOutputStream(channel).write(content);
             channel.force(true);
           }
         });
@@ -78,7 +77,7 @@ final class FileOperations {
               FileChannel target = newFile(to)) {
             byte[] buffer = new byte[BUFFER_BYTES];
             for (int length = source.read(buffer); length >= 0; length = source.read(buffer)) {
-              writeAll(target, ByteBuffer.wrap(buffer, 0, length));
+              Channels.newOutputStream(target).write(buffer, 0, length);
             }
             target.force(true);
           }
@@ -90,22 +89,9 @@ final class FileOperations {
     return FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
   }
 
-  private static void writeAll(FileChannel channel, ByteBuffer bytes) throws IOException {
-    while (bytes.hasRemaining()) {
-      channel.write(bytes);
-    }
-  }
-
   /** Syncs a file, or the entries of a directory, to stable storage. */
   void sync(Path path) {
-    run(
-        "sync",
-        path,
-        () -> {
-          try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
-          }
-        });
+    run("sync", path, () -> DurableFiles.sync(path));
   }
 
   /** Syncs everything below a directory, and the directory last. */
@@ -132,20 +118,11 @@ final class FileOperations {
 
   /** Deletes a directory with all its contents, if it exists. */
   void deleteTree(Path directory) {
-    if (!exists(directory)) {
-      return;
-    }
-    List<Path> outermostFirst = new ArrayList<>();
-    run(
-        "list",
-        directory,
-        () -> {
-          try (Stream<Path> tree = Files.walk(directory)) {
-            tree.forEach(outermostFirst::add);
-          }
-        });
-    for (Path path : outermostFirst.reversed()) {
-      run("delete", path, () -> Files.deleteIfExists(path));
+    if (exists(directory)) {
+      run(
+          "delete",
+          directory,
+          () -> DurableFiles.deleteTree(directory, path -> listener.before("delete", path)));
     }
   }
 
@@ -241,8 +218,6 @@ final class FileOperations {
       step.run();
     } catch (IOException e) {
       throw failed(what, path, e);
-    } catch (UncheckedIOException e) {
-      throw failed(what, path, Objects.requireNonNull(e.getCause()));
     }
   }
 

@@ -3,11 +3,11 @@ package io.varve.cluster.consistency;
 import static java.util.stream.Collectors.joining;
 
 import io.varve.cluster.model.Member;
-import io.varve.cluster.raft.DurableFiles;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.replica.Quarantine;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.model.StoreErrors;
+import io.varve.model.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,6 @@
 package io.varve.cluster.model;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.varve.model.io.Sha256;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Set;
@@ -28,10 +27,6 @@ public record NodeProfile(Map<String, String> settings, Set<String> apiCertifica
 
   /** Returns the SHA-256 of a setting or of an encoded certificate, in Base64. */
   public static String digest(byte[] value) {
-    try {
-      return Base64.getEncoder().encodeToString(MessageDigest.getInstance("SHA-256").digest(value));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java platform has SHA-256.", e);
-    }
+    return Base64.getEncoder().encodeToString(Sha256.newDigest().digest(value));
   }
 }

@@ -1,6 +1,7 @@
 package io.varve.cluster.raft;
 
 import io.varve.model.StoreErrors;
+import io.varve.model.io.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.varve.cluster.raft;
 
 import io.varve.cluster.model.Member;
 import io.varve.model.StoreErrors;
+import io.varve.model.io.DurableFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.varve.cluster.replica;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.cluster.raft.DurableFiles;
+import io.varve.model.io.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.varve.cluster.replica;
 
 import io.varve.cluster.model.ClusterSettings;
-import io.varve.cluster.raft.DurableFiles;
 import io.varve.model.StoreErrors;
+import io.varve.model.io.DurableFiles;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

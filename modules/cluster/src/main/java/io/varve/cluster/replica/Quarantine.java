@@ -1,10 +1,10 @@
 package io.varve.cluster.replica;
 
 import io.varve.cluster.model.ClusterSettings;
-import io.varve.cluster.raft.DurableFiles;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
+import io.varve.model.io.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

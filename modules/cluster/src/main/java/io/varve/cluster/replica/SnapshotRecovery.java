@@ -1,8 +1,8 @@
 package io.varve.cluster.replica;
 
 import io.varve.checkpoint.DataDirectoryRestore;
-import io.varve.cluster.raft.DurableFiles;
 import io.varve.model.StoreErrors;
+import io.varve.model.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -3,13 +3,12 @@ package io.varve.cluster.replica;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.checkpoint.DataDirectoryRestore;
 import io.varve.cluster.corrections.SnapshotChunkListener;
-import io.varve.cluster.raft.DurableFiles;
 import io.varve.model.StoreErrors;
+import io.varve.model.io.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -122,8 +121,7 @@ final class SnapshotTransfer implements StateMachineStorage, SnapshotChunkListen
       ArrivingSnapshots.syncCompleteFiles(database);
       requireComplete(database);
       DurableFiles.sync(database);
-      Files.move(database, ready, StandardCopyOption.ATOMIC_MOVE);
-      DurableFiles.sync(dataDirectory);
+      DurableFiles.rename(database, ready);
     } catch (IOException e) {
       throw StoreErrors.io("store the snapshot from the leader", String.valueOf(e.getMessage()), e);
     }

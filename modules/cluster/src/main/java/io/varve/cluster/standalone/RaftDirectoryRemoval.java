@@ -1,11 +1,10 @@
 package io.varve.cluster.standalone;
 
-import io.varve.cluster.raft.DurableFiles;
 import io.varve.model.StoreErrors;
+import io.varve.model.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,8 +27,7 @@ public final class RaftDirectoryRemoval {
             raftDirectory,
             raftDirectory.toRealPath());
       }
-      Files.move(raftDirectory, removed, StandardCopyOption.ATOMIC_MOVE);
-      DurableFiles.sync(removed.resolveSibling(""));
+      DurableFiles.rename(raftDirectory, removed);
     } catch (IOException e) {
       throw StoreErrors.io(
           "remove the Raft directory",

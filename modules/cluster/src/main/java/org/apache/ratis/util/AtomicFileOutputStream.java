@@ -1,15 +1,13 @@
 package org.apache.ratis.util;
 
 import io.varve.cluster.corrections.RatisVersionCheck;
+import io.varve.model.io.DurableFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 
 /**
  * Replaces a small file as a whole when it is closed, or leaves the file unchanged. Used by one
@@ -58,20 +56,10 @@ public final class AtomicFileOutputStream extends FilterOutputStream
    * may write the same temporary file.
    */
   private static synchronized void replace(Path target, byte[] content) throws IOException {
-    Path temporary = getTemporaryFile(target.toFile()).toPath();
     try {
-      Files.write(temporary, content);
-      sync(temporary);
-      Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.replace(target, content);
     } finally {
-      Files.deleteIfExists(temporary);
-    }
-    sync(target.resolveSibling("."));
-  }
-
-  private static void sync(Path file) throws IOException {
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-      channel.force(true);
+      Files.deleteIfExists(getTemporaryFile(target.toFile()).toPath());
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.varve.log.file;
 
 import io.varve.log.LogIdentity;
+import io.varve.model.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +47,6 @@ public record DiskLogDirectory(Path directory) implements LogDirectory {
     }
     Files.delete(doomed);
     LogLock.deleteIfUnheld(directory, name);
-    DiskLogFiles.sync(directory);
+    DurableFiles.sync(directory);
   }
 }

@@ -1,11 +1,10 @@
 package io.varve.log.file;
 
+import io.varve.model.io.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -21,19 +20,6 @@ public final class DiskLogFiles implements LogFiles {
     this.directory = directory.toAbsolutePath();
   }
 
-  /**
-   * Makes the missing directories of a path, and syncs each entry before anything depends on it.
-   */
-  static void createDirectories(Path directory) throws IOException {
-    Path parent = directory.getParent();
-    if (Files.isDirectory(directory) || parent == null) {
-      return;
-    }
-    createDirectories(parent);
-    Files.createDirectories(directory);
-    sync(parent);
-  }
-
   @Override
   public List<String> list() throws IOException {
     if (!Files.isDirectory(directory)) {
@@ -46,7 +32,7 @@ public final class DiskLogFiles implements LogFiles {
 
   @Override
   public LogFile open(String name) throws IOException {
-    createDirectories(directory);
+    DurableFiles.createDirectories(directory);
     return DiskLogFile.open(directory.resolve(name));
   }
 
@@ -67,12 +53,6 @@ public final class DiskLogFiles implements LogFiles {
 
   @Override
   public void syncDirectory() throws IOException {
-    sync(directory);
-  }
-
-  static void sync(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
+    DurableFiles.sync(directory);
   }
 }

@@ -2,6 +2,7 @@ package io.varve.log.file;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.StoreErrors;
+import io.varve.model.io.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -36,7 +37,7 @@ record LogLock(Path file, FileChannel channel) implements LogDirectory.Claim {
    * STORE_LOCKED} if they are open already.
    */
   static synchronized LogLock acquire(Path directory, String log) throws IOException {
-    DiskLogFiles.createDirectories(directory.toAbsolutePath());
+    DurableFiles.createDirectories(directory);
     Path file = file(directory, log);
     if (!CLAIMED.add(file)) {
       throw StoreErrors.logLocked(directory.toString());

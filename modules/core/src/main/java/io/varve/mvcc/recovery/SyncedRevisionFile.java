@@ -3,14 +3,11 @@ package io.varve.mvcc.recovery;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
+import io.varve.model.io.DurableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
@@ -111,28 +108,11 @@ public final class SyncedRevisionFile {
     }
   }
 
-  /** Replaces the file: temporary file, fsync, rename, fsync of the directory. */
   private void write(long revision) {
-    Path temporary = directory.resolve(NAME + ".tmp");
     StoreId combined = StoreId.of(storeId.bits() ^ hash(revision));
     byte[] content = (combined.text() + "\n" + revision + "\n").getBytes(StandardCharsets.US_ASCII);
     try {
-      try (FileChannel channel =
-          FileChannel.open(
-              temporary,
-              StandardOpenOption.CREATE,
-              StandardOpenOption.TRUNCATE_EXISTING,
-              StandardOpenOption.WRITE)) {
-        ByteBuffer bytes = ByteBuffer.wrap(content);
-        while (bytes.hasRemaining()) {
-          channel.write(bytes);
-        }
-        channel.force(true);
-      }
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-      try (FileChannel parent = FileChannel.open(directory, StandardOpenOption.READ)) {
-        parent.force(true);
-      }
+      DurableFiles.replace(file, content);
     } catch (IOException e) {
       throw StoreErrors.io("write " + file, String.valueOf(e.getMessage()), e);
     }
