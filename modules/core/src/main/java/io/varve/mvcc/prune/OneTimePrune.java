@@ -82,9 +82,7 @@ final class OneTimePrune {
     var task = new PruneStep.Task(range, rule, Revision.MAX_VALUE, PruneStep.Count.NONE, true);
     KeyRange rest = range;
     while (rest != null && run.yieldAndCheckTime()) {
-      PruneStep.KeyPage page = step.firstKeys(rest);
-      var _ = step.run(page.keys(), task, run);
-      rest = page.rest();
+      rest = step.scan(rest, task, run, _ -> {}).rest();
     }
     return rest == null;
   }
@@ -166,17 +164,16 @@ final class OneTimePrune {
     List<KeyRange> rest = new ArrayList<>(at.rest.ranges());
     KeyRange first = rest.removeFirst();
 
-    PruneStep.KeyPage page = step.firstKeys(first);
     var task =
         new PruneStep.Task(
             first, PruneRule.of(at.order), at.order.upTo(), PruneStep.Count.NONE, false);
     long removed = run.versions();
-    boolean isHeldBack = step.run(page.keys(), task, run).isHeldBack();
+    PruneStep.Scanned page = step.scan(first, task, run, _ -> {});
     hasRemoved |= run.versions() > removed;
     if (page.rest() != null) {
       rest.add(page.rest());
     }
-    return new Progress(at.order, KeyRanges.of(rest), at.isHeldBack || isHeldBack);
+    return new Progress(at.order, KeyRanges.of(rest), at.isHeldBack || page.result().isHeldBack());
   }
 
   private boolean isWaiting(PruneOrder order) {

@@ -85,12 +85,16 @@ public record PruneStep(
    */
   record Result(long retainedBytes, boolean isHeldBack) {}
 
+  /** A page of a scan that was evaluated. {@code rest} is what is left of the range, or null. */
+  record Scanned(Result result, @Nullable KeyRange rest) {}
+
   /**
-   * Evaluates all of the sorted keys, and removes the versions that are no longer needed. Waiting
-   * flushes run between the steps.
+   * Evaluates the first keys of {@code rest}, as {@link #run} does. A scan by the policy, an order,
+   * an erasure and a dry run all repeat this step, and differ in the progress that they store.
    */
-  Result run(List<Key> sorted, Task task, PruneRun run) {
-    return run(sorted, task, run, _ -> {});
+  Scanned scan(KeyRange rest, Task task, PruneRun run, Consumer<HeldKeyTable.HeldKey> onHeld) {
+    KeyPage page = firstKeys(rest);
+    return new Scanned(run(page.keys(), task, run, onHeld), page.rest());
   }
 
   /**

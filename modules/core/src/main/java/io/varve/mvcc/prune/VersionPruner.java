@@ -172,14 +172,13 @@ final class VersionPruner {
       if (scan == null) {
         return false;
       }
-      PruneStep.KeyPage page = step.firstKeys(scan.rest());
       var count = new PruneStep.Count(0, 0, scan.countTo());
       var held = new HeldKeyTable.Update(storage, List.of(), run);
-      PruneStep.Result result = step.run(page.keys(), task(range, rule, count), run, held::add);
+      PruneStep.Scanned page = step.scan(scan.rest(), task(range, rule, count), run, held::add);
       pruneProgress.update(
           id,
           held.finish(new StorageBatch()),
-          now -> now.advance(scan, page.rest(), rule.cutoff(), result.retainedBytes()));
+          now -> now.advance(scan, page.rest(), rule.cutoff(), page.result().retainedBytes()));
       return true;
     }
   }

@@ -180,7 +180,8 @@ final class PruneStepTest {
             .run(
                 keys,
                 new PruneStep.Task(KeyRange.ALL, rule, NEWEST, PruneStep.Count.NONE, false),
-                run);
+                run,
+                _ -> {});
     return run;
   }
 
