@@ -2,7 +2,6 @@ package io.varve.web.admin;
 
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.jobs.CompactJob;
 import io.varve.jobs.JobTotals;
@@ -18,9 +17,12 @@ import io.varve.model.ownership.OwnedRange;
 import io.varve.store.StoreManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.FieldValidation;
+import io.varve.web.http.PostJson;
 import io.varve.web.json.Bytes;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
+import io.varve.web.openapi.ApiResult;
+import io.varve.web.openapi.Doc;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
 import java.util.List;
@@ -59,7 +61,7 @@ final class MaintenanceController {
 
   @Operation(summary = "Write unflushed data to SST files")
   @ApiErrors({ErrorCode.JOB_RUNNING, ErrorCode.DISK_FULL})
-  @ApiResponse(responseCode = "200", description = "The result of this flush.")
+  @ApiResult("The result of this flush.")
   @ServedBy(ServedBy.Node.LOCAL)
   @PostMapping(path = "/v1/admin/flush", produces = MediaType.APPLICATION_JSON_VALUE)
   JobJson.Flush flush() {
@@ -79,11 +81,8 @@ final class MaintenanceController {
               + " leader runs the call, and every other node then prunes the same"
               + " versions.")
   @ApiErrors({ErrorCode.JOB_RUNNING, ErrorCode.DISK_FULL})
-  @ApiResponse(responseCode = "200", description = "The result of this prune.")
-  @PostMapping(
-      path = "/v1/admin/prune",
-      consumes = MediaType.APPLICATION_JSON_VALUE,
-      produces = MediaType.APPLICATION_JSON_VALUE)
+  @ApiResult("The result of this prune.")
+  @PostJson("/v1/admin/prune")
   JobJson.Prune prune(
       ApiRequest request, @RequestBody(required = false) @Nullable PruneRequest body) {
     PruneRequest asked = body == null ? new PruneRequest(null, null, null, null, null) : body;
@@ -123,7 +122,7 @@ final class MaintenanceController {
           "Starts to rewrite all SST files, which frees the space of pruned versions. The job"
               + " continues after the response.")
   @ApiErrors(ErrorCode.JOB_RUNNING)
-  @ApiResponse(responseCode = "202", description = "The compaction has started.")
+  @ApiResult("The compaction has started.")
   @ServedBy(ServedBy.Node.LOCAL)
   @PostMapping(path = "/v1/admin/compact", produces = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.ACCEPTED)
@@ -137,26 +136,20 @@ final class MaintenanceController {
           "Which versions a prune removes. The retention rule for the prefix supplies the"
               + " defaults.")
   record PruneRequest(
-      @Schema(description = "Only this key.", example = "config/timeout") @Nullable Bytes key,
-      @Schema(
-              description =
-                  "Only keys with this prefix, except keys under a retention rule for a"
-                      + " longer prefix. The default is all keys that no rule matches.",
-              example = "sessions/")
+      @Doc("Only this key.") @Doc.Example("config/timeout") @Nullable Bytes key,
+      @Doc(
+              "Only keys with this prefix, except keys under a retention rule for a longer prefix."
+                  + " The default is all keys that no rule matches.")
+          @Doc.Example("sessions/")
           @Nullable Bytes prefix,
-      @Schema(
-              description = "The number of newest versions of each key that are always retained.",
-              example = "3",
-              minimum = "1")
+      @Doc("The number of newest versions of each key that are always retained.")
+          @Doc.Example("3")
+          @Schema(minimum = "1")
           @Nullable Integer keepVersions,
-      @Schema(
-              description =
-                  "How long a version is retained after it was superseded, as an ISO 8601"
-                      + " duration.",
-              example = "PT1H")
+      @Doc("How long a version is retained after it was superseded, as an ISO 8601 duration.")
+          @Doc.Example("PT1H")
           @Nullable String keepAge,
-      @Schema(description = "Counts the versions without removing them.", example = "true")
-          @Nullable Boolean dryRun) {
+      @Doc("Counts the versions without removing them.") @Nullable Boolean dryRun) {
     /** The rule to prune by, or null for the retention in force. */
     @Nullable Retention rule(Retention settings) {
       if (key == null && prefix == null && keepVersions == null && keepAge == null) {
