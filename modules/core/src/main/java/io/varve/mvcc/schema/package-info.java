@@ -1,6 +1,6 @@
 /**
- * The rows that a store writes to its two column families: versions of keys, and the tables of
- * {@code meta}. Each class documents the byte layout of its rows.
+ * The rows of the versions of keys, and the tables that describe the store and its commits. Each
+ * class documents the byte layout of its rows.
  */
 @NullMarked
 package io.varve.mvcc.schema;
