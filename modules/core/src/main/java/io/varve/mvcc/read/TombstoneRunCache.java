@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class TombstoneRunCache {
   /*
+   * The current table has no tombstones, but it has a deleted key until the next flush. Without this
+   * cache, each read at the head of a queue would pass all deletes since the last flush.
+   *
    * A run [from, to) was learned by a scan at a revision: no key in it was live there. It holds for
    * each snapshot at or above that revision that sees no put into it.
    *
