@@ -50,7 +50,7 @@ final class CheckpointJson {
       @Doc("The version of the on-disk format.") @Doc.Example("2") @Nullable Integer formatVersion,
       @Doc("The version of RocksDB that wrote the checkpoint.") @Doc.Example("11.8.1")
           @Nullable String engineVersion,
-      @Doc("The version of Varve that wrote the checkpoint.") @Doc.Example("0.1.0")
+      @Doc("The version of Varve that wrote the checkpoint.") @Doc.Example("0.6.0")
           @Nullable String varveVersion,
       @Doc("A SHA-256 hash over all keys and values at the checkpoint's revision.")
           @Doc.Example("9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08")

@@ -219,7 +219,7 @@ final class StatusController {
   @Schema(description = "The current statistics of the service.")
   record StatusResponse(
       @Doc("The health of this node.") HealthJson health,
-      @Doc("The version of Varve.") @Doc.Example("0.1.0") String version,
+      @Doc("The version of Varve.") @Doc.Example("0.6.0") String version,
       String storeId,
       @Doc("The state of the store.") @Doc.Example("OPEN") StoreState state,
       @Doc("The reason why the store is not open; omitted if the store is open.")
@@ -248,8 +248,8 @@ final class StatusController {
           @Doc.Example("4200")
           long keys,
       @Doc(
-              "The revision at which `keys` was counted. It is omitted while an older store is"
-                  + " converted; `keys` is then the number converted so far.")
+              "The revision at which `keys` was counted. It is omitted if an older store is"
+                  + " only being read; `keys` is then 0.")
           @Nullable Long keysRevision,
       @Doc("The estimated number of stored versions of all keys.") @Doc.Example("5100")
           long versions,

@@ -9,6 +9,7 @@ import io.varve.storage.rocksdb.RocksDbStorageService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;
@@ -35,6 +36,9 @@ public final class Migrations {
   private static final int FORMAT = 10;
 
   private static final long BATCH_BYTES = 128 << 20;
+
+  /** The clock of a database without a commit log, whose steps store no time. */
+  private static final InstantSource NO_CLOCK = InstantSource.fixed(Instant.EPOCH);
 
   /**
    * A row of the table.
@@ -83,7 +87,7 @@ public final class Migrations {
   public static StorageService openCopy(RocksDbSettings database) {
     RocksDbStorageService engine = RocksDbStorageService.open(database);
     Predicate<StorageFile> isShared = sharedIn(database.directory());
-    run(new OlderStore(engine, engine, isShared, null, InstantSource.system(), BATCH_BYTES));
+    run(new OlderStore(engine, engine, isShared, null, NO_CLOCK, BATCH_BYTES));
     return engine;
   }
 
@@ -123,7 +127,7 @@ public final class Migrations {
 
   /** Returns a view of the flushed data of a database that is open for reading only. */
   public static StorageService view(RocksDbStorageService engine) {
-    return view(engine, null, InstantSource.system(), () -> {});
+    return view(engine, null, NO_CLOCK, () -> {});
   }
 
   /**

@@ -17,9 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The file {@code SYNCED}: store id and last synced revision, one per line, in ASCII. The id is
- * combined with a hash of the revision by exclusive or, so that a changed digit is detected. Varve
- * 0.2.0 wrote the plain id, and ignores the present form, which it takes for the file of another
- * store.
+ * combined with a hash of the revision by exclusive or, so that a changed digit is detected. A file
+ * with the plain id is valid too.
  *
  * <p>The file is written about once a second, outside the path of commits. Its revision is a lower
  * bound on the revision that the next start must find. A log that lost synced records at its end
