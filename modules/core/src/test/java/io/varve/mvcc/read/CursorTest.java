@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CursorTest {
   private final ReentrantLock commitLock = new ReentrantLock();
   private final MemTables memTables = new MemTables(commitLock, 1 << 20);
-  private final InMemoryStorageService storage = InMemoryStorageService.create();
+  private final InMemoryStorageService storage = HistoryOnly.create();
   private final TombstoneRunCache runs = new TombstoneRunCache(memTables, 1);
   private long revision;
 

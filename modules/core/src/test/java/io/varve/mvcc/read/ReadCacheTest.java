@@ -13,6 +13,7 @@ import io.varve.memtable.MemTables;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.Value;
+import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.TimeIndex;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionTables.Version;
@@ -21,7 +22,7 @@ import io.varve.storage.ColumnFamily;
 import io.varve.storage.ForwardingStorageService;
 import io.varve.storage.InMemoryStorageService;
 import io.varve.storage.SstIngestion;
-import io.varve.storage.StorageRow;
+import java.util.Arrays;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -179,13 +180,16 @@ final class ReadCacheTest {
       apply(commit);
       MemTable memTable = memTables.freeze();
       assertThat(memTable).isNotNull();
-      try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
+      try (SstIngestion history = storage.ingest(ColumnFamily.VERSIONS);
+          SstIngestion current = storage.ingest(ColumnFamily.CURRENT)) {
         for (Write write : commit.writes()) {
-          files.put(
-              VersionedKeyCodec.encode(write.key(), commit.revision()),
-              VersionValueCodec.encode(write.value()));
+          byte[] version = VersionValueCodec.encode(write.value());
+          history.put(VersionedKeyCodec.encode(write.key(), commit.revision()), version);
+          current.put(
+              CurrentRow.key(write.key()), CurrentRow.of(commit.revision(), version).encode());
         }
-        files.commit();
+        history.commit();
+        current.commit();
       }
       for (Write write : commit.writes()) {
         cache.replace(write.key(), commit.revision(), write.value());
@@ -201,8 +205,11 @@ final class ReadCacheTest {
       var watched =
           new ForwardingStorageService(storage) {
             @Override
-            public @Nullable StorageRow first(ColumnFamily family, byte[] from, byte[] to) {
-              StorageRow row = super.first(family, from, to);
+            public byte @Nullable [] get(ColumnFamily family, byte[] key) {
+              byte[] row = super.get(family, key);
+              if (!Arrays.equals(key, CurrentRow.key(KEY))) {
+                return row;
+              }
               seeks++;
               Runnable interruption = afterNextSeek;
               if (interruption != null) {

@@ -20,7 +20,6 @@ import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.CountingStorage;
-import io.varve.storage.InMemoryStorageService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -38,7 +37,7 @@ final class TombstoneRunCacheTest {
   private final ReentrantLock commitLock = new ReentrantLock();
   private final MemTables memTables = new MemTables(commitLock, 1 << 24);
   private final TombstoneRunCache runs = new TombstoneRunCache(memTables);
-  private final CountingStorage storage = new CountingStorage(InMemoryStorageService.create());
+  private final CountingStorage storage = new CountingStorage(HistoryOnly.create());
   private final VersionScan scan = new VersionScan(memTables, runs, new VersionTables(storage));
   private long revision;
 
