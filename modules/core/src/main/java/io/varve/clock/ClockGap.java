@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 
 /**
- * A period that the clock has skipped between two runs of a store. Either the store was down, or
- * the clock is ahead by up to the length of this period. Data may be destroyed only if it is due in
- * both cases.
+ * A period that the clock has skipped between two runs of a store, or in a step. Either the store
+ * was down, or the clock is ahead by up to the length of this period. Data may be destroyed only if
+ * it is due in both cases.
  *
  * @param sinceMs the last time at which the store is known to have run before
  * @param untilMs the time of the next start
@@ -19,19 +19,19 @@ public record ClockGap(long sinceMs, long untilMs) {
   static final Duration DOUBT = Duration.ofDays(1);
 
   /**
-   * How long a gap postpones the delete of a key. The time is short because watchers and caches
-   * learn of an expiry only from that delete, and because the key then stays in the history.
+   * How long a gap postpones the delete of a key, or a delayed job. The time is short because
+   * watchers, caches and workers wait for these events after a real outage.
    */
-  private static final Duration DOUBT_FOR_KEYS = Duration.ofMinutes(10);
+  private static final Duration BRIEF_DOUBT = Duration.ofMinutes(10);
 
   /** Returns the gap that {@code clock} doubts at present, or {@link #NONE}. */
   public static ClockGap of(InstantSource clock) {
     return clock instanceof StoreClock store ? store.gap(DOUBT) : NONE;
   }
 
-  /** Returns the gap that postpones the deletes of expired keys at present, or {@link #NONE}. */
-  public static ClockGap forKeys(InstantSource clock) {
-    return clock instanceof StoreClock store ? store.gap(DOUBT_FOR_KEYS) : NONE;
+  /** Returns the gap that postpones expired keys and delayed jobs at present, or {@link #NONE}. */
+  public static ClockGap brief(InstantSource clock) {
+    return clock instanceof StoreClock store ? store.gap(BRIEF_DOUBT) : NONE;
   }
 
   boolean isInDoubt(Duration doubt, long nowMs) {

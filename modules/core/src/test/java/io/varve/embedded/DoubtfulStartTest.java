@@ -8,7 +8,10 @@ import io.varve.clock.StoreClock;
 import io.varve.jobs.ExpiryJob;
 import io.varve.jobs.JobListener;
 import io.varve.jobs.PruneJob;
+import io.varve.model.IdempotencyId;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
+import io.varve.model.Value;
 import io.varve.model.api.Durability;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.coordination.ResourceName;
@@ -16,6 +19,8 @@ import io.varve.testing.LogLines;
 import io.varve.txn.TransactionSettings;
 import io.varve.txn.coordination.LeaseRequest;
 import io.varve.txn.coordination.Locks;
+import io.varve.txn.coordination.NewJob;
+import io.varve.txn.options.TransactionOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -164,6 +169,78 @@ final class DoubtfulStartTest {
       assertThat(Duration.between(varve.stores().store().clock().instant(), holder.expiresAt()))
           .isBetween(Duration.ofHours(7), Duration.ofHours(9));
     }
+  }
+
+  @Test
+  void clockAhead_runsNoDelayedJob_forTenMinutes_andHoldsUpNoNewJob() {
+    try (Varve varve = open(Duration.ZERO)) {
+      addJobs(varve, 300, Duration.ofDays(30));
+    }
+
+    try (Varve varve = open(YEAR)) {
+      addJobs(varve, 1, Duration.ofMinutes(1));
+      assertThat(readyJobsAfter(varve, Duration.ZERO)).isZero();
+      assertThat(readyJobsAfter(varve, Duration.ofMinutes(2))).isOne();
+      assertThat(readyJobsAfter(varve, Duration.ofMinutes(10))).isEqualTo(301);
+    }
+  }
+
+  @Test
+  void clockAhead_keepsAnIdempotencyRecordForItsTime_andHoldsUpNoNewRecord() {
+    IdempotencyId before;
+    try (Varve varve = open(Duration.ZERO)) {
+      before = addRecord(varve, "before", Duration.ofHours(1));
+    }
+
+    try (Varve varve = open(YEAR)) {
+      var table = varve.stores().store().idempotency();
+      IdempotencyId after = addRecord(varve, "after", Duration.ofMinutes(1));
+      skippedNanos.addAndGet(Duration.ofMinutes(50).toNanos());
+      maintain(varve);
+      assertThat(table.find(before)).isNotNull();
+      assertThat(table.find(after)).isNull();
+      assertThat(table.count()).isOne();
+
+      skippedNanos.addAndGet(Duration.ofMinutes(11).toNanos());
+      maintain(varve);
+      assertThat(table.find(before)).isNull();
+      assertThat(table.count()).isZero();
+    }
+  }
+
+  private static IdempotencyId addRecord(Varve varve, String name, Duration keep) {
+    IdempotencyId id = IdempotencyId.of("test", name);
+    var _ =
+        varve
+            .stores()
+            .current()
+            .transactions()
+            .execute(
+                TransactionOptions.DEFAULTS,
+                _ -> name,
+                _ -> List.of(IdempotencyRecord.of(id, keep, new byte[1])));
+    maintain(varve);
+    return id;
+  }
+
+  private static void addJobs(Varve varve, int count, Duration delay) {
+    var job = new NewJob(new ResourceName("mail"), Value.of("job"), delay, null);
+    var _ =
+        varve
+            .stores()
+            .current()
+            .transactions()
+            .execute(
+                TransactionOptions.DEFAULTS,
+                view -> Stream.generate(() -> view.enqueue(job)).limit(count).toList(),
+                _ -> List.of());
+  }
+
+  private long readyJobsAfter(Varve varve, Duration time) {
+    skippedNanos.addAndGet(time.toNanos());
+    var coordinator = varve.stores().current().transactions().coordinator();
+    coordinator.sweep();
+    return coordinator.queues().list(KeyRange.ALL, 1).getFirst().counts().ready();
   }
 
   private static Locks locks(Varve varve) {

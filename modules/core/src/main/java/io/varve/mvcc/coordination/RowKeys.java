@@ -63,9 +63,15 @@ public final class RowKeys {
   }
 
   public static Key timer(Job job) {
-    byte[] head =
-        ByteBuffer.allocate(1 + Long.BYTES).put(TIMERS.array()).putLong(job.timeMs()).array();
-    return ofJob(head, job.queue(), job.id());
+    return ofJob(timersAt(job.timeMs()), job.queue(), job.id());
+  }
+
+  public static KeyRange timersAfter(long timeMs) {
+    return new KeyRange(Key.wrap(timersAt(timeMs + 1)), KeyRange.prefix(TIMERS).end());
+  }
+
+  private static byte[] timersAt(long timeMs) {
+    return ByteBuffer.allocate(1 + Long.BYTES).put(TIMERS.array()).putLong(timeMs).array();
   }
 
   private static Key ofJob(byte[] head, ResourceName queue, JobId id) {

@@ -159,7 +159,7 @@ public final class ExpiryTable implements Table {
    */
   public List<Expiry> due(int limit, Predicate<Expiry> wanted) {
     long now = clock.millis();
-    ClockGap gap = ClockGap.forKeys(clock);
+    ClockGap gap = ClockGap.brief(clock);
     List<Expiry> due = new ArrayList<>();
     for (Expiry expiry : recent) {
       if (expiry.atMs() > now || due.size() == limit) {

@@ -1,6 +1,7 @@
 package io.varve.mvcc.idempotency;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.clock.ClockGap;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
 import io.varve.mvcc.idempotency.IdempotencyTable.Rewrite;
@@ -43,7 +44,8 @@ public final class IdempotencyDrop {
     CommittedIdempotencyRecord earlier = table.find(DROP_ORDER);
     long upToMs =
         Math.max(
-            clock.millis() - age.toMillis(), earlier == null ? Long.MIN_VALUE : upToMs(earlier));
+            ClockGap.of(clock).ago(age.toMillis(), clock.millis()),
+            earlier == null ? Long.MIN_VALUE : upToMs(earlier));
     return IdempotencyRecord.of(DROP_ORDER, DROP_ORDER_KEEP, MetaRow.longs(upToMs));
   }
 

@@ -1,6 +1,7 @@
 package io.varve.mvcc.idempotency;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.clock.ClockGap;
 import io.varve.log.LogRecord;
 import io.varve.memtable.ImmutableMemTables;
 import io.varve.model.IdempotencyId;
@@ -188,7 +189,14 @@ public final class IdempotencyTable implements Table {
     if (found == null) {
       found = findRow(id);
     }
-    return found == null || found.keptUntilMs() <= expiryClock.millis() ? null : found;
+    return found == null || ClockGap.of(clock).isDue(found.keptUntilMs(), expiryMs())
+        ? null
+        : found;
+  }
+
+  /** A leader whose clock is ahead must not expire the records of this node. */
+  private long expiryMs() {
+    return Math.min(expiryClock.millis(), clock.millis());
   }
 
   /** Returns the flushed record with this id, even if it has expired, or null. */
@@ -393,11 +401,17 @@ public final class IdempotencyTable implements Table {
 
   /** Removes expired idempotency records and returns how many. */
   public int expireOverdue() {
-    long now = Math.max(expiryClock.millis(), refusedAtMs.getAndSet(0));
+    long now = Math.max(expiryMs(), refusedAtMs.getAndSet(0));
+    ClockGap gap = ClockGap.of(clock);
+    return expire(0, gap.without(now))
+        + (gap.equals(ClockGap.NONE) ? 0 : expire(gap.untilMs() + 1, now));
+  }
+
+  private int expire(long fromMs, long toMs) {
     int removed = 0;
     Step step;
     do {
-      step = expireStep(now);
+      step = expireStep(fromMs, toMs);
       removed += step.removed();
     } while (step.isFull());
     return removed;
@@ -409,7 +423,7 @@ public final class IdempotencyTable implements Table {
     }
   }
 
-  private Step expireStep(long now) {
+  private Step expireStep(long fromMs, long toMs) {
     writing.lock();
     try (StorageIterator ends = ENDS.iterate(storage)) {
       StorageBatch rows = new StorageBatch();
@@ -417,9 +431,9 @@ public final class IdempotencyTable implements Table {
       Total next = before;
       AccountTotals charged = readAccounts();
       Step step = new Step(0, 0);
-      for (ends.seekToFirst(); !step.isFull() && ends.valid(); ends.next()) {
+      for (ends.seek(ENDS.key(fromMs)); !step.isFull() && ends.valid(); ends.next()) {
         End end = endOf(ends.key());
-        if (end.timeMs() > now) {
+        if (end.timeMs() > toMs) {
           break;
         }
         int readBytes = removeIfEnded(rows, end, charged);

@@ -1,6 +1,7 @@
 package io.varve.txn.coordination;
 
 import io.varve.backpressure.WriteAdmission;
+import io.varve.clock.ClockGap;
 import io.varve.model.Key;
 import io.varve.model.status.StoreState;
 import io.varve.mvcc.MvccStore;
@@ -158,7 +159,7 @@ public final class Coordinator {
         jobs.abandon(draft, row);
       }
     }
-    jobs.endDelays(draft, SWEPT_PER_COMMIT);
+    jobs.endDelays(draft, SWEPT_PER_COMMIT, ClockGap.brief(store.clock()));
     return !draft.isEmpty();
   }
 }

@@ -1,6 +1,7 @@
 package io.varve.txn.coordination;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.varve.clock.ClockGap;
 import io.varve.log.codec.FieldWriter;
 import io.varve.model.Key;
 import io.varve.model.StoreErrors;
@@ -11,8 +12,10 @@ import io.varve.mvcc.coordination.JobState;
 import io.varve.mvcc.coordination.QueueCounts;
 import io.varve.mvcc.coordination.ResourceName;
 import io.varve.mvcc.coordination.RowKeys;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Moves jobs between their states, and keeps all their rows in step. Used under the coordination
@@ -23,11 +26,13 @@ final class JobRows {
   /** A job that crashes its workers reports no failure, so expired leases are limited too. */
   static final int MAX_ABANDONED = 20;
 
+  private final CoordinationTable table;
   private final HeadCache heads;
   private final Leases leases;
   private final WaitLines lines;
 
   JobRows(CoordinationTable table, Leases leases, WaitLines lines) {
+    this.table = table;
     this.heads = new HeadCache(table);
     this.leases = leases;
     this.lines = lines;
@@ -117,9 +122,13 @@ final class JobRows {
   }
 
   /** Makes up to {@code limit} jobs ready whose delay has ended. */
-  void endDelays(Draft draft, int limit) {
-    for (Key timer : heads.first(RowKeys.TIMERS, limit)) {
-      if (RowKeys.dueMsOf(timer) <= draft.timeMs()) {
+  void endDelays(Draft draft, int limit, ClockGap gap) {
+    Set<Key> timers = new LinkedHashSet<>(heads.first(RowKeys.TIMERS, limit));
+    if (!gap.equals(ClockGap.NONE)) { // the jobs in the gap must not hold up later jobs
+      timers.addAll(table.scan(RowKeys.timersAfter(gap.untilMs()), limit).keySet());
+    }
+    for (Key timer : timers) {
+      if (gap.isDue(RowKeys.dueMsOf(timer), draft.timeMs())) {
         Job job = of(draft, JobState.DELAYED, timer);
         move(draft, job, JobState.READY, job.attempts());
       }
