@@ -40,7 +40,7 @@ final class ChainLifecycle extends OneTimeLifecycle {
   @Override
   void onStart() {
     RetentionCheck.requireUnsplit(
-        range, settings.retention().over(stores.latest().store().retention().policy()));
+        range, settings.history().retention().over(stores.latest().store().retention().policy()));
     try {
       chain.start();
     } catch (ChainException e) {

@@ -72,7 +72,7 @@ final class EtcdLifecycle extends OneTimeLifecycle
   void onStart() {
     RetentionCheck.requireUnsplit(
         OwnedRange.ofEtcd(Key.of(etcd.prefix())),
-        settings.retention().over(stores.latest().store().retention().policy()));
+        settings.history().retention().over(stores.latest().store().retention().policy()));
     requireUnusedOrOwn();
     requireNoMirror();
     service.start();

@@ -103,7 +103,7 @@ final class StoreConfiguration {
       ObjectProvider<OwnedRange> owned) {
     access.check();
     memory.check();
-    owned.forEach(range -> RetentionCheck.requireUnsplit(range, settings.retention()));
+    owned.forEach(range -> RetentionCheck.requireUnsplit(range, settings.history().retention()));
     return new StoreOpener(engine, settings, clock);
   }
 

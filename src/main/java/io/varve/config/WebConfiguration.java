@@ -137,6 +137,6 @@ final class WebConfiguration {
 
   @Bean
   HoldLimits holdLimits(MvccSettings settings) {
-    return settings.holds();
+    return settings.limits().holds();
   }
 }

@@ -114,7 +114,7 @@ final class StoreImage implements InstantSource {
     if (history == History.PRUNED) {
       now = now.plus(Duration.ofHours(2));
       PruneRequest all = new PruneRequest(new Retention(1, Duration.ZERO), false, LONG);
-      assertThat(store.prune(all).logRecordsUpTo().value()).isPositive();
+      assertThat(store.prune(all).progress().logRecordsUpTo().value()).isPositive();
     }
     store.holds().add("00000000000000aa", null, Duration.ofHours(12), null);
     commit(store, 10, 100);

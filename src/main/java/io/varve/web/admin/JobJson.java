@@ -85,9 +85,9 @@ final class JobJson {
           work.keys(),
           work.versions(),
           work.bytes(),
-          work.prunedTo().value(),
-          work.position().value(),
-          work.logRecordsUpTo().value(),
+          work.progress().prunedTo().value(),
+          work.progress().position().value(),
+          work.progress().logRecordsUpTo().value(),
           work.complete(),
           work.took().toMillis(),
           stats.lastError());

@@ -17,74 +17,46 @@ import java.time.Duration;
  *
  * @param directory where the file SYNCED lives; the parent of the engine's own directory
  * @param durability the durability level of acknowledged commits
- * @param memTableLimits how large unflushed data may grow
- * @param cacheMaxBytes heap bytes of the read cache
- * @param retention the settings that decide which superseded versions are kept
- * @param log how much of the log stays
+ * @param limits how much the store may hold
+ * @param history how much of its past the store keeps
  * @param acceptDataLoss open for writing although synced commits are missing
- * @param idempotencyLimits how many idempotency records may be stored
- * @param holds how many revisions may be held, and for how long
  * @param revisionBlock revisions reserved at a time; a crash may skip up to this many revisions
  * @param logs the location and replication of the commit log
- * @param temporaryKeys the keys that keep-versions does not retain once they are deleted
  */
-public record MvccSettings(
-    Path directory,
-    Durability durability,
-    MemTableLimits memTableLimits,
-    long cacheMaxBytes,
-    RetentionPolicy retention,
-    LogRetention log,
-    boolean acceptDataLoss,
-    IdempotencyLimits idempotencyLimits,
-    HoldLimits holds,
-    long revisionBlock,
-    CommitLogOptions logs,
-    TemporaryKeys temporaryKeys) {
+public record MvccSettings(Path directory, Durability durability, Limits limits, History history, boolean acceptDataLoss, long revisionBlock, CommitLogOptions logs) {
   /** The default of {@link #revisionBlock}. */
-  public static final long REVISION_BLOCK = 1L << 20;
+  private static final long REVISION_BLOCK = 1L << 20;
 
   private static final long MEBIBYTE = 1L << 20;
 
   /**
-   * Settings with the default limits of idempotency records and holds, and the log in the
-   * directory.
-   */
-  public MvccSettings(
-      Path directory,
-      Durability durability,
-      MemTableLimits memTableLimits,
-      long cacheMaxBytes,
-      RetentionPolicy retention,
-      LogRetention log,
-      boolean acceptDataLoss,
-      long revisionBlock) {
-    this(
-        directory,
-        durability,
-        memTableLimits,
-        cacheMaxBytes,
-        retention,
-        log,
-        acceptDataLoss,
-        IdempotencyLimits.DEFAULTS,
-        HoldLimits.DEFAULTS,
-        revisionBlock,
-        CommitLogOptions.in(directory.resolve("log")),
-        TemporaryKeys.NONE);
+   * How much a store may hold.
+   *
+ * @param memTables how large unflushed data may grow
+ * @param cacheMaxBytes heap bytes of the read cache
+ * @param idempotency how many idempotency records may be stored
+ * @param holds how many revisions may be held, and for how long
+ */
+  public record Limits(MemTableLimits memTables, long cacheMaxBytes, IdempotencyLimits idempotency, HoldLimits holds) {
+    private Limits replacing(Object changed) { return new Limits(changed instanceof MemTableLimits other ? other : memTables, changed instanceof Long other ? other : cacheMaxBytes, changed instanceof IdempotencyLimits other ? other : idempotency, changed instanceof HoldLimits other ? other : holds); }
+  }
+
+  /**
+   * How much of its past a store keeps.
+   *
+ * @param retention the settings that decide which superseded versions are kept
+ * @param log how much of the log stays
+ * @param temporaryKeys the keys that keep-versions does not retain once they are deleted
+ */
+  public record History(RetentionPolicy retention, LogRetention log, TemporaryKeys temporaryKeys) {
+    private History replacing(Object changed) { return new History(changed instanceof RetentionPolicy other ? other : retention, changed instanceof LogRetention other ? other : log, changed instanceof TemporaryKeys other ? other : temporaryKeys); }
   }
 
   /** The defaults of the service, for a store in {@code directory}. */
   public static MvccSettings defaults(Path directory) {
-    return new MvccSettings(
-        directory,
-        Durability.SYNC_ON_COMMIT,
-        new MemTableLimits(64 * MEBIBYTE, 1_000_000, 256 * MEBIBYTE),
-        64 * MEBIBYTE,
-        RetentionPolicy.DEFAULTS,
-        new LogRetention(Duration.ofHours(1), 1L << 30),
-        false,
-        REVISION_BLOCK);
+    var memTables = new MemTableLimits(64 * MEBIBYTE, 1_000_000, 256 * MEBIBYTE);
+    var log = new LogRetention(Duration.ofHours(1), 1L << 30);
+    return new MvccSettings(directory, Durability.SYNC_ON_COMMIT, new Limits(memTables, 64 * MEBIBYTE, IdempotencyLimits.DEFAULTS, HoldLimits.DEFAULTS), new History(RetentionPolicy.DEFAULTS, log, TemporaryKeys.NONE), false, REVISION_BLOCK, CommitLogOptions.in(directory.resolve("log")));
   }
 
   /** Whether the store belongs to a node of a cluster. */
@@ -97,7 +69,7 @@ public record MvccSettings(
   }
 
   public MvccSettings with(MemTableLimits changed) {
-    return replacing(changed);
+    return replacing(limits.replacing(changed));
   }
 
   /** These settings with one retention for all keys. */
@@ -106,19 +78,19 @@ public record MvccSettings(
   }
 
   public MvccSettings with(RetentionPolicy changed) {
-    return replacing(changed);
+    return replacing(history.replacing(changed));
   }
 
   public MvccSettings with(LogRetention changed) {
-    return replacing(changed);
+    return replacing(history.replacing(changed));
   }
 
   public MvccSettings with(IdempotencyLimits changed) {
-    return replacing(changed);
+    return replacing(limits.replacing(changed));
   }
 
   public MvccSettings with(HoldLimits changed) {
-    return replacing(changed);
+    return replacing(limits.replacing(changed));
   }
 
   public MvccSettings with(CommitLogOptions changed) {
@@ -126,12 +98,12 @@ public record MvccSettings(
   }
 
   public MvccSettings with(TemporaryKeys changed) {
-    return replacing(changed);
+    return replacing(history.replacing(changed));
   }
 
   /** These settings, with a read cache of this many heap bytes. */
   public MvccSettings withCacheMaxBytes(long changed) {
-    return replacing(changed);
+    return replacing(limits.replacing(changed));
   }
 
   /**
@@ -142,20 +114,9 @@ public record MvccSettings(
     return replacing(changed);
   }
 
+  /** These settings, with this many revisions reserved at a time. */
+  public MvccSettings withRevisionBlock(long changed) { return replacing(changed); }
+
   /** Replaces the one component that has the type of {@code changed}. */
-  private MvccSettings replacing(Object changed) {
-    return new MvccSettings(
-        directory,
-        changed instanceof Durability other ? other : durability,
-        changed instanceof MemTableLimits other ? other : memTableLimits,
-        changed instanceof Long other ? other : cacheMaxBytes,
-        changed instanceof RetentionPolicy other ? other : retention,
-        changed instanceof LogRetention other ? other : log,
-        changed instanceof Boolean other ? other : acceptDataLoss,
-        changed instanceof IdempotencyLimits other ? other : idempotencyLimits,
-        changed instanceof HoldLimits other ? other : holds,
-        revisionBlock,
-        changed instanceof CommitLogOptions other ? other : logs,
-        changed instanceof TemporaryKeys other ? other : temporaryKeys);
-  }
+  private MvccSettings replacing(Object changed) { return new MvccSettings(directory, changed instanceof Durability other ? other : durability, changed instanceof Limits other ? other : limits, changed instanceof History other ? other : history, changed instanceof Boolean other ? other : acceptDataLoss, changed instanceof Long other ? other : revisionBlock, changed instanceof CommitLogOptions other ? other : logs); }
 }

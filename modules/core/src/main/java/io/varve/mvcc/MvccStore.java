@@ -80,7 +80,7 @@ public final class MvccStore implements AutoCloseable {
     this.shutdown = new StoreShutdown(parts);
     this.keyCounter = new KeyCounter(snapshots);
     this.idempotencyQuota =
-        new IdempotencyQuota(parts.idempotency, parts.settings.idempotencyLimits());
+        new IdempotencyQuota(parts.idempotency, parts.settings.limits().idempotency());
     this.eraser = new Eraser(this, parts);
     this.tags =
         new Tags(

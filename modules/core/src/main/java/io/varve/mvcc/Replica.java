@@ -88,7 +88,7 @@ public final class Replica {
       state.requireLive();
     }
     // First, so that the memtables do not grow while flushes fail.
-    if (memTables.view().bytes() >= settings.memTableLimits().maxBytes()) {
+    if (memTables.view().bytes() >= settings.limits().memTables().maxBytes()) {
       var _ = maintenance.flush();
     }
     List<SnapshotRegistry.Lease> guards = new ArrayList<>();

@@ -137,7 +137,7 @@ final class RetentionManager implements Table {
     holds.betweenChanges(
         () -> {
           RetentionState state = logged.newest();
-          RetentionPolicy wanted = settings.retention().over(state.policy());
+          RetentionPolicy wanted = settings.history().retention().over(state.policy());
           if (wanted.equals(state.policy())
               || !(wanted.keepsAllOf(state.policy()) || membersAgree())) {
             return;

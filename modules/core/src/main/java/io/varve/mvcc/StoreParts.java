@@ -170,13 +170,13 @@ final class StoreParts {
             logged);
 
     // Flushed memtables are retained for conflict checks, as many bytes as may wait for a flush.
-    memTables = new MemTables(commitLock, settings.memTableLimits().maxBytes());
+    memTables = new MemTables(commitLock, settings.limits().memTables().maxBytes());
     revisions =
         new RevisionAllocator(
             commitLock, reservation(meta, settings), clock, settings.revisionBlock());
     registry = new SnapshotRegistry(new UnchangedKeysCheck(commitLog)::noneBetween);
     times = new CommitTimes(memTables, watermarks, new TimeIndex(storage));
-    ReadCache cache = new ReadCache(settings.cacheMaxBytes());
+    ReadCache cache = new ReadCache(settings.limits().cacheMaxBytes());
     LogPins pins = new LogPins(clock);
     tables = new VersionTables(storage);
     lookup = new RevisionLookup(watermarks, lost, times, new ClockErrorTable(storage), clock);
@@ -191,7 +191,7 @@ final class StoreParts {
         new CommitPipeline(
             commitLock,
             memTables,
-            settings.memTableLimits(),
+            settings.limits().memTables(),
             revisions,
             commitLog,
             watermarks,
@@ -208,7 +208,7 @@ final class StoreParts {
             () -> settings.isReplica() ? logged.newest().safePoints() : SafePoints.NONE,
             state,
             clock,
-            settings.holds());
+            settings.limits().holds());
     applier = new CommitApplier(commitLock, memTables, observer, holds, watermarks);
 
     PruneSafePoint safePoint = new PruneSafePoint(storage, registry);
@@ -241,12 +241,12 @@ final class StoreParts {
             expiries,
             garbage,
             flusher::flushed,
-            settings.memTableLimits().flushBytes() / 2,
+            settings.limits().memTables().flushBytes() / 2,
             key -> memTables.view().hasVersion(key),
-            settings.temporaryKeys());
+            settings.history().temporaryKeys());
     var trimmer =
         new LogTrimmer(
-            commitLog, settings.log(), pins, holds::lowestFrom, storeId, settings.logs().backup());
+            commitLog, settings.history().log(), pins, holds::lowestFrom, storeId, settings.logs().backup());
     var collector = new Pruner(step, memTables, pruneProgress, changes, trimmer, lost, sideTables);
     maintenance =
         new MaintenanceCoordinator(
@@ -299,7 +299,7 @@ final class StoreParts {
             watermarks,
             state,
             maintenance,
-            settings.memTableLimits());
+            settings.limits().memTables());
     StoreRecovery recovery = new StoreRecovery(this, replay);
     if (unwritable == null) {
       recovery.recover();

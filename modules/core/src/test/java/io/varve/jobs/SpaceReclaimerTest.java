@@ -127,7 +127,7 @@ final class SpaceReclaimerTest {
     runBegun();
 
     assertThat(store.status().revisions().flushed().value()).isEqualTo(last);
-    assertThat(pruneJob.stats().work().logRecordsUpTo().value()).isBetween(2L, last);
+    assertThat(pruneJob.stats().work().progress().logRecordsUpTo().value()).isBetween(2L, last);
     assertThat(pruneJob.stats().work().versions()).as("prune keeps what the settings say").isZero();
     assertThat(compacted).as("nothing was pruned").isZero();
   }

@@ -712,7 +712,7 @@ abstract class HoldsContract extends CrashFixture {
         .singleElement()
         .isInstanceOfSatisfying(
             LogRecord.RetentionStateChange.class,
-            change -> assertThat(change.state().policy()).isEqualTo(milder.retention()));
+            change -> assertThat(change.state().policy()).isEqualTo(milder.history().retention()));
     model.committed(store().visible().value());
     reopenAfterCrash(milder);
     model.checkNewest(store()); // the log knows the rule
@@ -721,7 +721,7 @@ abstract class HoldsContract extends CrashFixture {
     assertThat(RetentionTable.read(storage()).policy().defaultRetention()).isEqualTo(KEEP_ONE);
     store().flush();
     assertThat(new SecretTable(storage()).get()).isEqualTo(secret);
-    assertThat(RetentionTable.read(storage()).policy()).isEqualTo(milder.retention());
+    assertThat(RetentionTable.read(storage()).policy()).isEqualTo(milder.history().retention());
     reopenAfterCrash(milder);
     model.checkNewest(store());
     assertThat(store().metadata().secret(new byte[] {9})).isEqualTo(secret);

@@ -261,7 +261,7 @@ abstract class IdempotencyTableContract extends CrashFixture {
     store().compaction().compact();
 
     assertThat(result.versions()).isPositive();
-    assertThat(result.logRecordsUpTo().value()).isGreaterThan(5);
+    assertThat(result.progress().logRecordsUpTo().value()).isGreaterThan(5);
     reopenAfterCrash(settings);
     for (int i = 1; i <= 5; i++) {
       checkKept("pruned", "o" + i, "x", 2L * i - 1, START + 1_000L * i);

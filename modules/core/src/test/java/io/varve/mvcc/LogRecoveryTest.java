@@ -241,7 +241,7 @@ final class LogRecoveryTest {
       store().flush();
     }
     clock.advance(Duration.ofMinutes(1));
-    assertThat(store().prune(PruneRequest.scheduled(Duration.ofMinutes(1))).logRecordsUpTo())
+    assertThat(store().prune(PruneRequest.scheduled(Duration.ofMinutes(1))).progress().logRecordsUpTo())
         .isGreaterThan(rev(1));
     crash();
     state = old;

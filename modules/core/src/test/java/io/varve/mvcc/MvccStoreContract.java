@@ -472,7 +472,7 @@ abstract class MvccStoreContract extends CrashFixture {
       store().flush();
       clock.set(1_700_019_000_000L);
       PruneResult result = store().prune(PruneRequest.scheduled(BUDGET));
-      assertThat(result.logRecordsUpTo()).isEqualTo(rev(6));
+      assertThat(result.progress().logRecordsUpTo()).isEqualTo(rev(6));
     }
 
     assertThat(revisionAt(1_700_000_009_999L)).as("before the first commit").isZero();
@@ -818,7 +818,7 @@ abstract class MvccStoreContract extends CrashFixture {
     PruneResult result = prune();
 
     assertThat(result.versions()).isEqualTo(2);
-    assertThat(result.prunedTo()).isEqualTo(rev(3));
+    assertThat(result.progress().prunedTo()).isEqualTo(rev(3));
     assertThat(result.complete()).isTrue();
     assertThat(history("a", 9)).containsExactly("4=v4", "3=v3");
     model.checkFrom(store(), 3);
@@ -875,14 +875,14 @@ abstract class MvccStoreContract extends CrashFixture {
       PruneResult result = prune();
 
       assertThat(result.versions()).as("only a@2 is nobody's").isEqualTo(1);
-      assertThat(result.prunedTo()).isEqualTo(rev(3));
+      assertThat(result.progress().prunedTo()).isEqualTo(rev(3));
       model.check(reader);
       assertThat(prune().versions()).isZero();
       model.check(reader);
     }
     PruneResult result = prune();
     assertThat(result.versions()).as("a@1, and b with its tombstone").isEqualTo(3);
-    assertThat(result.position()).isEqualTo(rev(3));
+    assertThat(result.progress().position()).isEqualTo(rev(3));
     assertThat(versions()).containsExactly("a@3", "c@3");
     model.checkNewest(store());
   }
@@ -1097,7 +1097,7 @@ abstract class MvccStoreContract extends CrashFixture {
     PruneResult result = prune();
 
     assertThat(logged()).containsExactly(3L);
-    assertThat(result.logRecordsUpTo()).isEqualTo(rev(3));
+    assertThat(result.progress().logRecordsUpTo()).isEqualTo(rev(3));
     reopenAfterCrash(settings);
     assertThat(store().status().state()).isEqualTo(StoreState.OPEN);
     model.checkNewest(store());
@@ -1196,7 +1196,7 @@ abstract class MvccStoreContract extends CrashFixture {
 
     PruneResult result = store().prune(new PruneRequest(KEEP_ONE, false, BUDGET));
 
-    assertThat(result.position()).isEqualTo(rev(4));
+    assertThat(result.progress().position()).isEqualTo(rev(4));
     assertThat(result.complete()).isTrue();
     assertThat(logged()).isEmpty();
     assertThat(versions()).containsExactly("a@3", "b@4");
@@ -1215,7 +1215,7 @@ abstract class MvccStoreContract extends CrashFixture {
     PruneResult result = store().prune(PruneRequest.reclaimingSpace(BUDGET));
 
     assertThat(logged()).containsExactly(4L);
-    assertThat(result.logRecordsUpTo()).isEqualTo(rev(4));
+    assertThat(result.progress().logRecordsUpTo()).isEqualTo(rev(4));
     assertThat(result.complete()).isTrue();
     assertThat(versions()).containsExactly("a@3", "a@2", "a@1", "b@4");
     model.checkFrom(store(), 0);
@@ -1468,15 +1468,7 @@ abstract class MvccStoreContract extends CrashFixture {
   // What the tests use.
 
   static MvccSettings settings(Path directory, Durability durability, LogDirectory logs) {
-    return new MvccSettings(
-            directory,
-            durability,
-            new MemTableLimits(16 << 20, 1_000_000, 64 << 20),
-            1 << 20,
-            RetentionPolicy.of(KEEP_ALL),
-            new LogRetention(Duration.ofDays(1), 1L << 30),
-            false,
-            BLOCK)
+    return MvccSettings.defaults(directory).with(durability).with(new MemTableLimits(16 << 20, 1_000_000, 64 << 20)).withCacheMaxBytes(1 << 20).with(RetentionPolicy.of(KEEP_ALL)).with(new LogRetention(Duration.ofDays(1), 1L << 30)).withRevisionBlock(BLOCK)
         .with(new CommitLogOptions(logs, SEGMENT_BYTES));
   }
 

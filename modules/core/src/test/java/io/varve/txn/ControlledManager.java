@@ -128,19 +128,7 @@ public final class ControlledManager implements AutoCloseable {
     /** How many revisions are reserved at a time. */
     Builder withRevisionBlock(long block) {
       settings =
-          new MvccSettings(
-              settings.directory(),
-              settings.durability(),
-              settings.memTableLimits(),
-              settings.cacheMaxBytes(),
-              settings.retention(),
-              settings.log(),
-              false,
-              settings.idempotencyLimits(),
-              settings.holds(),
-              block,
-              settings.logs(),
-              TemporaryKeys.NONE);
+          settings.withRevisionBlock(block);
       return this;
     }
 

@@ -91,7 +91,7 @@ final class PruneGivesWayTest {
 
   private MvccSettings settings() {
     return TestManager.smallSettings(directory, Durability.FLUSH_ONLY)
-        .with(MvccSettings.defaults(directory).memTableLimits());
+        .with(MvccSettings.defaults(directory).limits().memTables());
   }
 
   private static void putAll(StoreTransactionManager manager) {

@@ -241,7 +241,7 @@ public final class VarveContender implements Contender {
           case SYNC_ON_INTERVAL -> "log on, synced every 100 ms";
           case SYNC_ON_COMMIT -> "log on, synced before a commit is acknowledged";
         });
-    MemTableLimits memTableLimits = MvccSettings.defaults(Path.of("")).memTableLimits();
+    MemTableLimits memTableLimits = MvccSettings.defaults(Path.of("")).limits().memTables();
     settings.put("memtable", "flushed at " + (memTableLimits.flushBytes() >> 20) + " MiB");
     settings.put("readCache", (READ_CACHE_BYTES >> 20) + " MiB, in the heap");
     settings.put("blockCache", (BLOCK_CACHE_BYTES >> 20) + " MiB");

@@ -36,22 +36,14 @@ record TrialSettings(RocksDbSettings engine, MvccSettings store) {
             .withMaxBackgroundJobs(
                 (int) changes.take("rocksdb.max-background-jobs", engine.maxBackgroundJobs()));
     MvccSettings defaults = MvccSettings.defaults(directory);
-    MemTableLimits memTableLimits = defaults.memTableLimits();
+    MemTableLimits memTableLimits = defaults.limits().memTables();
     long versions =
         changes.take("prune.keep-versions", RetentionPolicy.DEFAULT_RETENTION.keepVersions());
     MvccSettings store =
-        new MvccSettings(
-            directory,
-            changes.takeDurability(),
-            new MemTableLimits(
+        MvccSettings.defaults(directory).with(changes.takeDurability()).with(new MemTableLimits(
                 changes.take("flush.max-bytes", memTableLimits.flushBytes()),
                 memTableLimits.flushCommits(),
-                changes.take("memtable.max-bytes", memTableLimits.maxBytes())),
-            changes.take("cache.max-bytes", defaults.cacheMaxBytes()),
-            RetentionPolicy.of(new Retention((int) versions, Duration.ZERO)),
-            defaults.log(),
-            false,
-            defaults.revisionBlock());
+                changes.take("memtable.max-bytes", memTableLimits.maxBytes()))).withCacheMaxBytes(changes.take("cache.max-bytes", defaults.limits().cacheMaxBytes())).with(RetentionPolicy.of(new Retention((int) versions, Duration.ZERO)));
     if (!changes.left().isEmpty()) {
       throw new IllegalArgumentException(changes.left().keySet() + " is none of " + NAMES + ".");
     }

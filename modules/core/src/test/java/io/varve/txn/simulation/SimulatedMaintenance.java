@@ -136,8 +136,8 @@ final class SimulatedMaintenance {
     // A prune that clears the log flushes the file that it has sealed.
     long flushedNow =
         request.clearsLog() ? sim.store.store().status().revisions().flushed().value() : flushed;
-    assertThat(result.logRecordsUpTo().value()).isLessThanOrEqualTo(flushedNow + 1);
-    assertThat(result.position().value()).isLessThanOrEqualTo(flushedNow);
+    assertThat(result.progress().logRecordsUpTo().value()).isLessThanOrEqualTo(flushedNow + 1);
+    assertThat(result.progress().position().value()).isLessThanOrEqualTo(flushedNow);
     if (result.complete()) {
       if (sim.held().isEmpty()) {
         sim.requestedPrunes.clear();
@@ -152,7 +152,7 @@ final class SimulatedMaintenance {
     if (result.versions() > 0) {
       sim.count("prune that removes versions");
     }
-    if (result.logRecordsUpTo().value() > 0) {
+    if (result.progress().logRecordsUpTo().value() > 0) {
       sim.count("trimmed log");
       sim.count("log trimmed " + request.log());
     }

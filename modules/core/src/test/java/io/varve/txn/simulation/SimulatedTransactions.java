@@ -406,7 +406,7 @@ final class SimulatedTransactions {
   }
 
   boolean isStalled() {
-    return sim.store.store().memTableBytes() >= sim.settings.memTableLimits().maxBytes();
+    return sim.store.store().memTableBytes() >= sim.settings.limits().memTables().maxBytes();
   }
 
   /** Whether the store has forgotten commits after the snapshot; only the bound excuses that. */
@@ -421,7 +421,7 @@ final class SimulatedTransactions {
     }
     assertThat(bytes)
         .as("bytes of recent commits that had to be forgotten")
-        .isGreaterThan(sim.settings.memTableLimits().flushBytes());
+        .isGreaterThan(sim.settings.limits().memTables().flushBytes());
     return true;
   }
 

@@ -287,7 +287,7 @@ final class SimulationRun {
   /** Opens the store, sometimes with other settings, through a number of crashes at most. */
   private void reopenUntilItHolds(int crashes) {
     MvccSettings drawn = random.nextBoolean() ? sim.someSettings() : sim.settings;
-    sim.policy = drawn.retention().over(sim.policy);
+    sim.policy = drawn.history().retention().over(sim.policy);
     for (int left = crashes; ; left--) {
       sim.settings = inDirectory(drawn);
 
@@ -309,15 +309,7 @@ final class SimulationRun {
   }
 
   private MvccSettings inDirectory(MvccSettings from) {
-    return new MvccSettings(
-        sim.store.directory(),
-        from.durability(),
-        from.memTableLimits(),
-        from.cacheMaxBytes(),
-        from.retention(),
-        from.log(),
-        from.acceptDataLoss(),
-        from.revisionBlock());
+    return MvccSettings.defaults(sim.store.directory()).with(from.durability()).with(from.limits().memTables()).withCacheMaxBytes(from.limits().cacheMaxBytes()).with(from.history().retention()).with(from.history().log()).withAcceptDataLoss(from.acceptDataLoss()).withRevisionBlock(from.revisionBlock());
   }
 
   private void checkRecovered() {
