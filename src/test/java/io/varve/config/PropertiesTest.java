@@ -187,7 +187,21 @@ final class PropertiesTest {
                 "varve.holds.max-ttl", "14s"))
         .usingRecursiveComparison()
         .isEqualTo(
-            new MvccSettings(Path.of("/somewhere"), Durability.SYNC_ON_INTERVAL, new MvccSettings.Limits(new MemTableLimits(2 << 20, 3, 4 << 20), 5 << 20, new IdempotencyLimits(11, 12), new HoldLimits(100, Duration.ofSeconds(14))), new MvccSettings.History(RetentionPolicy.of(new Retention(6, Duration.ofSeconds(7))), new LogRetention(Duration.ofSeconds(8), 9 << 20), TemporaryKeys.NONE), true, 1 << 20, new CommitLogOptions(new DiskLogDirectory(Path.of("/elsewhere")), 15 << 20)));
+            new MvccSettings(
+                Path.of("/somewhere"),
+                Durability.SYNC_ON_INTERVAL,
+                new MvccSettings.Limits(
+                    new MemTableLimits(2 << 20, 3, 4 << 20),
+                    5 << 20,
+                    new IdempotencyLimits(11, 12),
+                    new HoldLimits(100, Duration.ofSeconds(14))),
+                new MvccSettings.History(
+                    RetentionPolicy.of(new Retention(6, Duration.ofSeconds(7))),
+                    new LogRetention(Duration.ofSeconds(8), 9 << 20),
+                    TemporaryKeys.NONE),
+                true,
+                1 << 20,
+                new CommitLogOptions(new DiskLogDirectory(Path.of("/elsewhere")), 15 << 20)));
   }
 
   /** The log must not be what fills a small disk, or a small quota. */
@@ -400,7 +414,8 @@ final class PropertiesTest {
             .bindOrCreate("varve", Bindable.of(StoreProperties.class));
     return beans
         .mvccSettings(store, bind(LogProperties.class, "varve.log"), null, null, null)
-        .history().retention();
+        .history()
+        .retention();
   }
 
   @Test

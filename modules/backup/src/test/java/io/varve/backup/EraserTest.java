@@ -587,7 +587,9 @@ final class EraserTest {
         source
             .store()
             .tags()
-            .set(new Tags.Request(new TagName("all"), null, source.store().visible(), null, false));
+            .set(
+                new Tags.Request(
+                    new TagName("all"), null, source.store().visible(), null, "", false));
     var _ = StoreCommits.commit(source.store(), new Write(Key.of(key), null));
     source.prune();
 

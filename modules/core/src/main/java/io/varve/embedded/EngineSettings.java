@@ -43,7 +43,12 @@ final class EngineSettings {
     long diskBytes = DataDirectory.diskBytes(directory);
     var sizes = new LogSizes(diskBytes, options.maxStoreBytes);
     MvccSettings settings =
-        MvccSettings.defaults(directory).with(options.durability).with(new MemTableLimits(memTableBytes / 4, 1_000_000, memTableBytes)).withCacheMaxBytes(Math.min(heapBytes / 16, 64 * MEBIBYTE)).with(options.retention).with(new LogRetention(Duration.ofHours(1), sizes.keepBytes()))
+        MvccSettings.defaults(directory)
+            .with(options.durability)
+            .with(new MemTableLimits(memTableBytes / 4, 1_000_000, memTableBytes))
+            .withCacheMaxBytes(Math.min(heapBytes / 16, 64 * MEBIBYTE))
+            .with(options.retention)
+            .with(new LogRetention(Duration.ofHours(1), sizes.keepBytes()))
             .with(
                 new CommitLogOptions(
                     new DiskLogDirectory(directory.resolve("log")), sizes.segmentBytes()));

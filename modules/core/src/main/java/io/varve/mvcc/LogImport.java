@@ -40,7 +40,9 @@ public final class LogImport implements AutoCloseable {
     MvccSettings defaults = MvccSettings.defaults(scratch);
     var logs = new CommitLogOptions(defaults.logs().directory(), SEGMENT_BYTES);
     MvccSettings settings =
-        MvccSettings.defaults(scratch).with(LIMITS).withCacheMaxBytes(CACHE_BYTES)
+        MvccSettings.defaults(scratch)
+            .with(LIMITS)
+            .withCacheMaxBytes(CACHE_BYTES)
             .with(logs.with((LogReplication) DiscardingCommitLog::new));
     // The id is that of a new store, which a copy is not.
     store = MvccStoreFactory.open(copy, settings, clock, StoreId.of(0), MvccListener.NONE);

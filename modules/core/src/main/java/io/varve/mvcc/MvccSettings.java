@@ -23,7 +23,14 @@ import java.time.Duration;
  * @param revisionBlock revisions reserved at a time; a crash may skip up to this many revisions
  * @param logs the location and replication of the commit log
  */
-public record MvccSettings(Path directory, Durability durability, Limits limits, History history, boolean acceptDataLoss, long revisionBlock, CommitLogOptions logs) {
+public record MvccSettings(
+    Path directory,
+    Durability durability,
+    Limits limits,
+    History history,
+    boolean acceptDataLoss,
+    long revisionBlock,
+    CommitLogOptions logs) {
   /** The default of {@link #revisionBlock}. */
   private static final long REVISION_BLOCK = 1L << 20;
 
@@ -32,31 +39,53 @@ public record MvccSettings(Path directory, Durability durability, Limits limits,
   /**
    * How much a store may hold.
    *
- * @param memTables how large unflushed data may grow
- * @param cacheMaxBytes heap bytes of the read cache
- * @param idempotency how many idempotency records may be stored
- * @param holds how many revisions may be held, and for how long
- */
-  public record Limits(MemTableLimits memTables, long cacheMaxBytes, IdempotencyLimits idempotency, HoldLimits holds) {
-    private Limits replacing(Object changed) { return new Limits(changed instanceof MemTableLimits other ? other : memTables, changed instanceof Long other ? other : cacheMaxBytes, changed instanceof IdempotencyLimits other ? other : idempotency, changed instanceof HoldLimits other ? other : holds); }
+   * @param memTables how large unflushed data may grow
+   * @param cacheMaxBytes heap bytes of the read cache
+   * @param idempotency how many idempotency records may be stored
+   * @param holds how many revisions may be held, and for how long
+   */
+  public record Limits(
+      MemTableLimits memTables,
+      long cacheMaxBytes,
+      IdempotencyLimits idempotency,
+      HoldLimits holds) {
+    private Limits replacing(Object changed) {
+      return new Limits(
+          changed instanceof MemTableLimits other ? other : memTables,
+          changed instanceof Long other ? other : cacheMaxBytes,
+          changed instanceof IdempotencyLimits other ? other : idempotency,
+          changed instanceof HoldLimits other ? other : holds);
+    }
   }
 
   /**
    * How much of its past a store keeps.
    *
- * @param retention the settings that decide which superseded versions are kept
- * @param log how much of the log stays
- * @param temporaryKeys the keys that keep-versions does not retain once they are deleted
- */
+   * @param retention the settings that decide which superseded versions are kept
+   * @param log how much of the log stays
+   * @param temporaryKeys the keys that keep-versions does not retain once they are deleted
+   */
   public record History(RetentionPolicy retention, LogRetention log, TemporaryKeys temporaryKeys) {
-    private History replacing(Object changed) { return new History(changed instanceof RetentionPolicy other ? other : retention, changed instanceof LogRetention other ? other : log, changed instanceof TemporaryKeys other ? other : temporaryKeys); }
+    private History replacing(Object changed) {
+      return new History(
+          changed instanceof RetentionPolicy other ? other : retention,
+          changed instanceof LogRetention other ? other : log,
+          changed instanceof TemporaryKeys other ? other : temporaryKeys);
+    }
   }
 
   /** The defaults of the service, for a store in {@code directory}. */
   public static MvccSettings defaults(Path directory) {
     var memTables = new MemTableLimits(64 * MEBIBYTE, 1_000_000, 256 * MEBIBYTE);
     var log = new LogRetention(Duration.ofHours(1), 1L << 30);
-    return new MvccSettings(directory, Durability.SYNC_ON_COMMIT, new Limits(memTables, 64 * MEBIBYTE, IdempotencyLimits.DEFAULTS, HoldLimits.DEFAULTS), new History(RetentionPolicy.DEFAULTS, log, TemporaryKeys.NONE), false, REVISION_BLOCK, CommitLogOptions.in(directory.resolve("log")));
+    return new MvccSettings(
+        directory,
+        Durability.SYNC_ON_COMMIT,
+        new Limits(memTables, 64 * MEBIBYTE, IdempotencyLimits.DEFAULTS, HoldLimits.DEFAULTS),
+        new History(RetentionPolicy.DEFAULTS, log, TemporaryKeys.NONE),
+        false,
+        REVISION_BLOCK,
+        CommitLogOptions.in(directory.resolve("log")));
   }
 
   /** Whether the store belongs to a node of a cluster. */
@@ -115,8 +144,19 @@ public record MvccSettings(Path directory, Durability durability, Limits limits,
   }
 
   /** These settings, with this many revisions reserved at a time. */
-  public MvccSettings withRevisionBlock(long changed) { return replacing(changed); }
+  public MvccSettings withRevisionBlock(long changed) {
+    return replacing(changed);
+  }
 
   /** Replaces the one component that has the type of {@code changed}. */
-  private MvccSettings replacing(Object changed) { return new MvccSettings(directory, changed instanceof Durability other ? other : durability, changed instanceof Limits other ? other : limits, changed instanceof History other ? other : history, changed instanceof Boolean other ? other : acceptDataLoss, changed instanceof Long other ? other : revisionBlock, changed instanceof CommitLogOptions other ? other : logs); }
+  private MvccSettings replacing(Object changed) {
+    return new MvccSettings(
+        directory,
+        changed instanceof Durability other ? other : durability,
+        changed instanceof Limits other ? other : limits,
+        changed instanceof History other ? other : history,
+        changed instanceof Boolean other ? other : acceptDataLoss,
+        changed instanceof Long other ? other : revisionBlock,
+        changed instanceof CommitLogOptions other ? other : logs);
+  }
 }

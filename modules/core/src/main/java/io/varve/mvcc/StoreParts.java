@@ -246,7 +246,12 @@ final class StoreParts {
             settings.history().temporaryKeys());
     var trimmer =
         new LogTrimmer(
-            commitLog, settings.history().log(), pins, holds::lowestFrom, storeId, settings.logs().backup());
+            commitLog,
+            settings.history().log(),
+            pins,
+            holds::lowestFrom,
+            storeId,
+            settings.logs().backup());
     var collector = new Pruner(step, memTables, pruneProgress, changes, trimmer, lost, sideTables);
     maintenance =
         new MaintenanceCoordinator(

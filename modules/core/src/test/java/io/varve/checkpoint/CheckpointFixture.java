@@ -95,7 +95,13 @@ public final class CheckpointFixture implements StoreRestarter {
 
   MvccStore open() {
     MvccSettings settings =
-        MvccSettings.defaults(dataDirectory).with(durability).with(new MemTableLimits(1L << 20, 1_000_000, 1L << 26)).withCacheMaxBytes(1 << 20).with(RetentionPolicy.of(new Retention(1_000, Duration.ofDays(1)))).with(new LogRetention(Duration.ofHours(1), 1L << 30)).withRevisionBlock(16)
+        MvccSettings.defaults(dataDirectory)
+            .with(durability)
+            .with(new MemTableLimits(1L << 20, 1_000_000, 1L << 26))
+            .withCacheMaxBytes(1 << 20)
+            .with(RetentionPolicy.of(new Retention(1_000, Duration.ofDays(1))))
+            .with(new LogRetention(Duration.ofHours(1), 1L << 30))
+            .withRevisionBlock(16)
             .with(new CommitLogOptions(new DiskLogDirectory(logs()), SEGMENT_BYTES));
     store =
         MvccStoreFactory.open(

@@ -50,7 +50,13 @@ final class CommitPipelineTest {
   @BeforeEach
   void open() {
     MvccSettings settings =
-        MvccSettings.defaults(directory).with(Durability.SYNC_ON_COMMIT).with(new MemTableLimits(16 << 20, 1_000_000, 64 << 20)).withCacheMaxBytes(1 << 20).with(RetentionPolicy.DEFAULTS).with(new LogRetention(Duration.ofHours(1), 1L << 30)).withRevisionBlock(16)
+        MvccSettings.defaults(directory)
+            .with(Durability.SYNC_ON_COMMIT)
+            .with(new MemTableLimits(16 << 20, 1_000_000, 64 << 20))
+            .withCacheMaxBytes(1 << 20)
+            .with(RetentionPolicy.DEFAULTS)
+            .with(new LogRetention(Duration.ofHours(1), 1L << 30))
+            .withRevisionBlock(16)
             .with(new CommitLogOptions(logs, SEGMENT_BYTES));
     store =
         MvccStoreFactory.open(

@@ -363,7 +363,13 @@ final class CheckpointedStoreTest {
   private MvccStore open(String name, Durability durability) {
     directory = temporary.resolve(name);
     MvccSettings settings =
-        MvccSettings.defaults(directory).with(durability).with(new MemTableLimits(1L << 20, 1_000_000, 1L << 26)).withCacheMaxBytes(1 << 20).with(RetentionPolicy.of(new Retention(1_000, Duration.ofDays(1)))).with(new LogRetention(Duration.ofHours(1), 1L << 30)).withRevisionBlock(BLOCK)
+        MvccSettings.defaults(directory)
+            .with(durability)
+            .with(new MemTableLimits(1L << 20, 1_000_000, 1L << 26))
+            .withCacheMaxBytes(1 << 20)
+            .with(RetentionPolicy.of(new Retention(1_000, Duration.ofDays(1))))
+            .with(new LogRetention(Duration.ofHours(1), 1L << 30))
+            .withRevisionBlock(BLOCK)
             .with(logs(directory));
     StorageService engine = new CommittingStorage(engine(name));
     storage = engine;

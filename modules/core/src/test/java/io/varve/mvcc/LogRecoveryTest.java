@@ -241,7 +241,11 @@ final class LogRecoveryTest {
       store().flush();
     }
     clock.advance(Duration.ofMinutes(1));
-    assertThat(store().prune(PruneRequest.scheduled(Duration.ofMinutes(1))).progress().logRecordsUpTo())
+    assertThat(
+            store()
+                .prune(PruneRequest.scheduled(Duration.ofMinutes(1)))
+                .progress()
+                .logRecordsUpTo())
         .isGreaterThan(rev(1));
     crash();
     state = old;

@@ -1468,7 +1468,13 @@ abstract class MvccStoreContract extends CrashFixture {
   // What the tests use.
 
   static MvccSettings settings(Path directory, Durability durability, LogDirectory logs) {
-    return MvccSettings.defaults(directory).with(durability).with(new MemTableLimits(16 << 20, 1_000_000, 64 << 20)).withCacheMaxBytes(1 << 20).with(RetentionPolicy.of(KEEP_ALL)).with(new LogRetention(Duration.ofDays(1), 1L << 30)).withRevisionBlock(BLOCK)
+    return MvccSettings.defaults(directory)
+        .with(durability)
+        .with(new MemTableLimits(16 << 20, 1_000_000, 64 << 20))
+        .withCacheMaxBytes(1 << 20)
+        .with(RetentionPolicy.of(KEEP_ALL))
+        .with(new LogRetention(Duration.ofDays(1), 1L << 30))
+        .withRevisionBlock(BLOCK)
         .with(new CommitLogOptions(logs, SEGMENT_BYTES));
   }
 

@@ -414,7 +414,7 @@ final class ReplicaTest {
     var _ =
         leader
             .tags()
-            .set(new Tags.Request(new TagName("old"), null, new Revision(old), null, false));
+            .set(new Tags.Request(new TagName("old"), null, new Revision(old), null, "", false));
     StoreCommits.commit(leader, new Write(OTHER, Value.of("w")));
     now = now.plusSeconds(100);
     leader.replica().raiseSafePoint(Long.MAX_VALUE);

@@ -338,7 +338,8 @@ final class RetentionTest {
     assertThat(store().eraser().order(KeyRange.single(Key.of("config/z"))).tags()).isEmpty();
     assertThat(store().eraser().order(password).tags()).hasSize(1);
     var again =
-        new Tags.Request(new TagName("again"), CONFIG.start(), new Revision(tagged), null, false);
+        new Tags.Request(
+            new TagName("again"), CONFIG.start(), new Revision(tagged), null, "", false);
     StoreFailure.expect(ErrorCode.REVISION_PRUNED, () -> store().tags().set(again));
     store().eraser().removePendingVersions();
     open(RetentionPolicy.DEFAULTS);
@@ -365,6 +366,7 @@ final class RetentionTest {
                         CONFIG.start(),
                         new Revision(revision),
                         new Attribution(owner, null),
+                        owner,
                         false));
     for (int i = 0; i < 36; i++) {
       var _ = set.apply("web", i);
@@ -459,7 +461,7 @@ final class RetentionTest {
   private Tags.Result tag(boolean mayMove) {
     return store()
         .tags()
-        .set(new Tags.Request(RELEASE, CONFIG.start(), store().visible(), null, mayMove));
+        .set(new Tags.Request(RELEASE, CONFIG.start(), store().visible(), null, "", mayMove));
   }
 
   private long countAt(long revision, KeyRange range) {

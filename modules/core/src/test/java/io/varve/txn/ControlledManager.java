@@ -18,7 +18,6 @@ import io.varve.model.StoreId;
 import io.varve.model.Value;
 import io.varve.model.api.Durability;
 import io.varve.model.history.Provenance;
-import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.MvccListener;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
@@ -127,8 +126,7 @@ public final class ControlledManager implements AutoCloseable {
 
     /** How many revisions are reserved at a time. */
     Builder withRevisionBlock(long block) {
-      settings =
-          settings.withRevisionBlock(block);
+      settings = settings.withRevisionBlock(block);
       return this;
     }
 

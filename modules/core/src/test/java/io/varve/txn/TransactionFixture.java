@@ -61,7 +61,13 @@ public final class TransactionFixture implements AutoCloseable {
   }
 
   public static MvccSettings settings(Path directory, Durability durability) {
-    return MvccSettings.defaults(directory).with(durability).with(new MemTableLimits(1 << 20, 1_000_000, 4 << 20)).withCacheMaxBytes(1 << 20).with(RetentionPolicy.of(new Retention(1_000, Duration.ofDays(1)))).with(new LogRetention(Duration.ofDays(1), 1 << 30)).withRevisionBlock(16);
+    return MvccSettings.defaults(directory)
+        .with(durability)
+        .with(new MemTableLimits(1 << 20, 1_000_000, 4 << 20))
+        .withCacheMaxBytes(1 << 20)
+        .with(RetentionPolicy.of(new Retention(1_000, Duration.ofDays(1))))
+        .with(new LogRetention(Duration.ofDays(1), 1 << 30))
+        .withRevisionBlock(16);
   }
 
   static TransactionOptions options(Isolation isolation) {

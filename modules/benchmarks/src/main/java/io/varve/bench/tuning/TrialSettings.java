@@ -40,10 +40,15 @@ record TrialSettings(RocksDbSettings engine, MvccSettings store) {
     long versions =
         changes.take("prune.keep-versions", RetentionPolicy.DEFAULT_RETENTION.keepVersions());
     MvccSettings store =
-        MvccSettings.defaults(directory).with(changes.takeDurability()).with(new MemTableLimits(
-                changes.take("flush.max-bytes", memTableLimits.flushBytes()),
-                memTableLimits.flushCommits(),
-                changes.take("memtable.max-bytes", memTableLimits.maxBytes()))).withCacheMaxBytes(changes.take("cache.max-bytes", defaults.limits().cacheMaxBytes())).with(RetentionPolicy.of(new Retention((int) versions, Duration.ZERO)));
+        MvccSettings.defaults(directory)
+            .with(changes.takeDurability())
+            .with(
+                new MemTableLimits(
+                    changes.take("flush.max-bytes", memTableLimits.flushBytes()),
+                    memTableLimits.flushCommits(),
+                    changes.take("memtable.max-bytes", memTableLimits.maxBytes())))
+            .withCacheMaxBytes(changes.take("cache.max-bytes", defaults.limits().cacheMaxBytes()))
+            .with(RetentionPolicy.of(new Retention((int) versions, Duration.ZERO)));
     if (!changes.left().isEmpty()) {
       throw new IllegalArgumentException(changes.left().keySet() + " is none of " + NAMES + ".");
     }

@@ -55,7 +55,9 @@ public final class LogRecordCodec {
   public static int size(LogRecord logged) {
     int head = HEAD_BYTES + Varints.size(logged.revision() - logged.previous());
     return head
-        + (logged instanceof Commit commit ? commitSize(commit) : MetadataRecordCodec.size(logged));
+        + (logged instanceof Commit commit
+            ? commitSize(commit)
+            : MetadataRecordCodec.encode(logged).length);
   }
 
   /** Writes a record at the position of {@code target}. */
@@ -65,7 +67,7 @@ public final class LogRecordCodec {
     if (logged instanceof Commit commit) {
       writeCommit(target, commit);
     } else {
-      MetadataRecordCodec.write(target, logged);
+      target.put(MetadataRecordCodec.encode(logged));
     }
   }
 

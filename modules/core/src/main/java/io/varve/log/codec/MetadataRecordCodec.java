@@ -66,74 +66,48 @@ final class MetadataRecordCodec {
     };
   }
 
-  static int size(LogRecord logged) {
+  static byte[] encode(LogRecord logged) {
     return switch (logged) {
       case LogRecord.HoldChange change ->
-          change.hold() == null
-              ? RELEASED_BYTES
-              : HELD_BYTES
-                  + RetentionCodec.encodeKeysAndTag(change.hold()).length
-                  + utf8(change.hold().label()).length;
-      case LogRecord.PageTokenSecret change -> change.secret().length;
+          encodeHold(HexFormat.fromHexDigitsToLong(change.id()), change.hold());
+      case LogRecord.PageTokenSecret change -> change.secret();
       case LogRecord.RetentionChange change ->
-          Varints.size(change.retention().keepVersions())
-              + Varints.size(change.retention().keepAge().toMillis());
-      case LogRecord.RetentionStateChange change -> RetentionCodec.encode(change.state()).length;
-      case LogRecord.ErasureOrder order -> encode(order).length;
-      case LogRecord.SafePointChange change -> Varints.size(change.upTo());
+          new FieldWriter()
+              .number(change.retention().keepVersions())
+              .number(change.retention().keepAge().toMillis())
+              .toBytes();
+      case LogRecord.RetentionStateChange change -> RetentionCodec.encode(change.state());
+      case LogRecord.ErasureOrder order ->
+          new FieldWriter().range(order.range()).number(order.upTo()).toBytes();
+      case LogRecord.SafePointChange change -> new FieldWriter().number(change.upTo()).toBytes();
       case LogRecord.MirrorsChange change -> {
-        int nameBytes = utf8(change.resetMirror()).length;
-        yield Varints.size(nameBytes)
-            + nameBytes
-            + MirroredRangeCodec.encode(change.ranges()).length;
+        byte[] name = new FieldWriter().bytes(utf8(change.resetMirror()), 0).toBytes();
+        byte[] ranges = MirroredRangeCodec.encode(change.ranges());
+        yield ByteBuffer.allocate(name.length + ranges.length).put(name).put(ranges).array();
       }
       case Commit _ -> throw notMetadata();
     };
   }
 
-  static void write(ByteBuffer target, LogRecord logged) {
-    switch (logged) {
-      case LogRecord.HoldChange change -> writeHold(target, change);
-      case LogRecord.PageTokenSecret change -> target.put(change.secret());
-      case LogRecord.RetentionChange change -> {
-        Varints.put(target, change.retention().keepVersions());
-        Varints.put(target, change.retention().keepAge().toMillis());
-      }
-      case LogRecord.RetentionStateChange change ->
-          target.put(RetentionCodec.encode(change.state()));
-      case LogRecord.ErasureOrder order -> target.put(encode(order));
-      case LogRecord.SafePointChange change -> Varints.put(target, change.upTo());
-      case LogRecord.MirrorsChange change -> {
-        byte[] name = utf8(change.resetMirror());
-        Varints.put(target, name.length);
-        target.put(name).put(MirroredRangeCodec.encode(change.ranges()));
-      }
-      case Commit _ -> throw notMetadata();
-    }
-  }
-
-  private static byte[] encode(LogRecord.ErasureOrder order) {
-    return new FieldWriter().range(order.range()).number(order.upTo()).toBytes();
-  }
-
-  private static void writeHold(ByteBuffer target, LogRecord.HoldChange change) {
-    target.putLong(HexFormat.fromHexDigitsToLong(change.id()));
-    Hold hold = change.hold();
+  private static byte[] encodeHold(long id, @Nullable Hold hold) {
     if (hold == null) {
-      target.put((byte) RELEASED);
-      return;
+      return ByteBuffer.allocate(RELEASED_BYTES).putLong(id).put((byte) RELEASED).array();
     }
-    target
-        .put(
-            (byte)
-                ((hold.label() == null ? HELD : HELD_WITH_LABEL)
-                    | (hold.isPartial() ? PARTIAL : 0)
-                    | (hold.isTag() ? TAG : 0)))
+    int flags =
+        (hold.label() == null ? HELD : HELD_WITH_LABEL)
+            | (hold.isPartial() ? PARTIAL : 0)
+            | (hold.isTag() ? TAG : 0);
+    byte[] keys = RetentionCodec.encodeKeysAndTag(hold);
+    byte[] label = utf8(hold.label());
+    return ByteBuffer.allocate(HELD_BYTES + keys.length + label.length)
+        .putLong(id)
+        .put((byte) flags)
         .putLong(hold.revision().value())
         .putLong(hold.createdAt().toEpochMilli())
         .putLong(hold.expiresAt().toEpochMilli())
-        .put(RetentionCodec.encodeKeysAndTag(hold))
-        .put(utf8(hold.label()));
+        .put(keys)
+        .put(label)
+        .array();
   }
 
   /**
@@ -206,12 +180,8 @@ final class MetadataRecordCodec {
     Instant expiresAt = Instant.ofEpochMilli(rest.getLong());
     KeyRanges keys = (flags & PARTIAL) == 0 ? KeyRanges.ALL : RetentionCodec.decodeKeys(rest);
     Hold.Tag tag = (flags & TAG) == 0 ? null : RetentionCodec.decodeTag(rest);
-    String label = null;
-    if ((flags & HELD_WITH_LABEL) != 0) {
-      byte[] utf8 = new byte[rest.remaining()];
-      rest.get(utf8);
-      label = new String(utf8, StandardCharsets.UTF_8);
-    }
+    String label =
+        (flags & HELD_WITH_LABEL) == 0 ? null : StandardCharsets.UTF_8.decode(rest).toString();
     return new Hold(id, revision, keys, label, createdAt, expiresAt, tag);
   }
 

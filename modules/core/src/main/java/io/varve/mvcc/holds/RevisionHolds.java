@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -68,10 +67,10 @@ public final class RevisionHolds implements Table {
   private final InstantSource clock;
   private final HoldLimits limits;
 
-  /** Held while holds change. A thread that holds this lock waits for nothing but the log. */
-  private final ReentrantLock writing = new ReentrantLock();
-
-  /** The holds by id. Written under {@link #writing}, read without it. */
+  /**
+   * The holds by id. Written under the monitor, whose owner waits for nothing but the log, and read
+   * without it.
+   */
   private final Map<String, Entry> entries = new ConcurrentHashMap<>();
 
   private record Entry(Hold hold, SnapshotRegistry.Lease lease) {}
@@ -100,20 +99,15 @@ public final class RevisionHolds implements Table {
    * Applies a record that this store has not ordered itself, and may have applied before. Must not
    * be called under the commit lock.
    */
-  public void replay(LogRecord.HoldChange change) {
-    writing.lock();
-    try {
-      if (change.hold() != null) {
-        keep(change.hold());
-      } else if (entries.containsKey(change.id())) {
-        forget(entries.get(change.id()));
-      }
-    } finally {
-      writing.unlock();
+  public synchronized void replay(LogRecord.HoldChange change) {
+    if (change.hold() != null) {
+      keep(change.hold());
+    } else if (entries.containsKey(change.id())) {
+      forget(entries.get(change.id()));
     }
   }
 
-  @GuardedBy("writing")
+  @GuardedBy("this")
   private void keep(Hold hold) {
     Entry before = entries.put(hold.id(), entryOf(hold));
     if (before != null) {
@@ -127,30 +121,22 @@ public final class RevisionHolds implements Table {
   }
 
   /** Adds or replaces holds, durably. The caller keeps their keys readable until this returns. */
-  public void replace(List<Hold> changed) {
-    writing.lock();
-    try {
-      for (Hold hold : changed) {
-        CommitTicket change = order(hold.id(), hold);
-        Entry before = entries.get(hold.id());
-        put(entryOf(hold), change);
-        if (before != null) {
-          before.lease.close();
-        }
+  public synchronized void replace(List<Hold> changed) {
+    for (Hold hold : changed) {
+      CommitTicket change = order(hold.id(), hold);
+      Entry before = entries.get(hold.id());
+      put(entryOf(hold), change);
+      if (before != null) {
+        before.lease.close();
       }
-    } finally {
-      writing.unlock();
     }
   }
 
   /** Ends a hold or a tag, durably. */
   void remove(Hold hold) {
     storeState.requireWritable();
-    writing.lock();
-    try {
+    synchronized (this) {
       end(List.of(Objects.requireNonNull(entries.get(hold.id()))));
-    } finally {
-      writing.unlock();
     }
   }
 
@@ -187,7 +173,7 @@ public final class RevisionHolds implements Table {
     return entries.values().stream().filter(entry -> !entry.hold.isTag());
   }
 
-  @GuardedBy("writing")
+  @GuardedBy("this")
   private void forget(Entry ended) {
     entries.remove(ended.hold.id());
     ended.lease.close();
@@ -209,8 +195,7 @@ public final class RevisionHolds implements Table {
 
   private void releaseInvalid(long recovered, SafePoints doubtful) {
     long exactFrom = doubtful.highest(KeyRange.ALL);
-    writing.lock();
-    try {
+    synchronized (this) {
       Instant now = clock.instant();
       List<Entry> ended =
           entries.values().stream()
@@ -226,12 +211,10 @@ public final class RevisionHolds implements Table {
         ended.forEach(this::forget);
       }
       narrow(doubtful);
-    } finally {
-      writing.unlock();
     }
   }
 
-  @GuardedBy("writing")
+  @GuardedBy("this")
   private void narrow(SafePoints doubtful) {
     for (Hold hold : all()) {
       Hold certain = hold.without(doubtful.prunedAt(hold.revision().value()));
@@ -257,8 +240,7 @@ public final class RevisionHolds implements Table {
   public Hold add(String id, @Nullable Revision revision, Duration ttl, @Nullable String label) {
     storeState.requireWritable();
     requireTtl(ttl);
-    writing.lock();
-    try {
+    synchronized (this) {
       Invariant.check(!entries.containsKey(id), "hold ids must be unique");
       requireCapacity();
       Instant now = now();
@@ -275,8 +257,6 @@ public final class RevisionHolds implements Table {
       }
       put(new Entry(hold, lease), made);
       return hold;
-    } finally {
-      writing.unlock();
     }
   }
 
@@ -303,13 +283,8 @@ public final class RevisionHolds implements Table {
    * Runs {@code work} while no hold changes. Cutoffs are logged through this method, because a hold
    * that is created after a cutoff cannot keep a revision below that cutoff.
    */
-  public void betweenChanges(Runnable work) {
-    writing.lock();
-    try {
-      work.run();
-    } finally {
-      writing.unlock();
-    }
+  public synchronized void betweenChanges(Runnable work) {
+    work.run();
   }
 
   private CommitTicket order(String id, @Nullable Hold hold) {
@@ -321,7 +296,7 @@ public final class RevisionHolds implements Table {
   }
 
   /** Adds or replaces a hold once its record is durable, or the outcome is unknown. */
-  @GuardedBy("writing")
+  @GuardedBy("this")
   private void put(Entry changed, CommitTicket change) {
     try {
       metadataLog.awaitDurable(change);
@@ -389,8 +364,7 @@ public final class RevisionHolds implements Table {
   public Hold renew(String id, Duration ttl) {
     storeState.requireWritable();
     requireTtl(ttl);
-    writing.lock();
-    try {
+    synchronized (this) {
       Entry entry = entry(id);
       Hold old = entry.hold;
       Hold renewed =
@@ -398,19 +372,14 @@ public final class RevisionHolds implements Table {
               id, old.revision(), old.exactKeys(), old.label(), old.createdAt(), now().plus(ttl));
       put(new Entry(renewed, entry.lease), order(id, renewed));
       return renewed;
-    } finally {
-      writing.unlock();
     }
   }
 
   /** Releases a hold. Throws {@code HOLD_NOT_FOUND}. */
   public void release(String id) {
     storeState.requireWritable();
-    writing.lock();
-    try {
+    synchronized (this) {
       end(List.of(entry(id)));
-    } finally {
-      writing.unlock();
     }
   }
 
@@ -419,18 +388,15 @@ public final class RevisionHolds implements Table {
     if (!storeState.isOpen()) {
       return 0;
     }
-    writing.lock();
-    try {
+    synchronized (this) {
       Instant now = clock.instant();
       List<Entry> over = entries.values().stream().filter(entry -> isOver(entry, now)).toList();
       end(over);
       return over.size();
-    } finally {
-      writing.unlock();
     }
   }
 
-  @GuardedBy("writing")
+  @GuardedBy("this")
   private void end(List<Entry> ended) {
     List<CommitTicket> releases =
         ended.stream().map(entry -> order(entry.hold.id(), null)).toList();

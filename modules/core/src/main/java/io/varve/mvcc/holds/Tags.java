@@ -25,7 +25,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -53,9 +52,6 @@ public final class Tags {
   private final Supplier<List<Erasure>> pendingErasures;
   private final BooleanSupplier allowsNewRecords;
 
-  /** Held while a tag changes, and while an erasure finds the tags that it affects. */
-  private final ReentrantLock changing = new ReentrantLock();
-
   /**
    * A request for a tag.
    *
@@ -72,22 +68,6 @@ public final class Tags {
       @Nullable Attribution attribution,
       String callerId,
       boolean mayMove) {
-    /** A request of a caller whose id is its author. */
-    public Request(
-        TagName name,
-        @Nullable Key prefix,
-        Revision revision,
-        @Nullable Attribution attribution,
-        boolean mayMove) {
-      this(
-          name,
-          prefix,
-          revision,
-          attribution,
-          Objects.requireNonNullElse(Attribution.authorOf(attribution), ""),
-          mayMove);
-    }
-
     public KeyRange range() {
       return prefix == null ? KeyRange.ALL : KeyRange.prefix(prefix);
     }
@@ -269,14 +249,12 @@ public final class Tags {
     return holds.all().stream().filter(Hold::isTag).toList();
   }
 
-  /** Runs {@code work} while no tag changes. */
-  public <T> T betweenChanges(Supplier<T> work) {
-    changing.lock();
-    try {
-      return work.get();
-    } finally {
-      changing.unlock();
-    }
+  /**
+   * Runs {@code work} while no other thread changes a tag, or finds the tags that an erasure
+   * affects.
+   */
+  public synchronized <T> T betweenChanges(Supplier<T> work) {
+    return work.get();
   }
 
   private static Hold.Tag tagOf(Hold hold) {

@@ -24,25 +24,38 @@ public record PruneResult(
     boolean complete,
     boolean dryRun,
     Duration took) {
-/**
- * The revisions that pruning has reached.
- *
- * @param logRecordsUpTo the log is trimmed below this revision
- * @param prunedTo the smallest revision at which every key can be read
- * @param position every write up to this revision has been dealt with
- */
-public record Progress(Revision logRecordsUpTo, Revision prunedTo, Revision position) {}
-
+  /**
+   * The revisions that pruning has reached.
+   *
+   * @param logRecordsUpTo the log is trimmed below this revision
+   * @param prunedTo the smallest revision at which every key can be read
+   * @param position every write up to this revision has been dealt with
+   */
+  public record Progress(Revision logRecordsUpTo, Revision prunedTo, Revision position) {}
 
   /** The result before the first prune. */
   public static final PruneResult NONE =
-      new PruneResult(0, 0, 0, new Progress(Revision.ZERO, Revision.ZERO, Revision.ZERO), true, false, Duration.ZERO);
+      new PruneResult(
+          0,
+          0,
+          0,
+          new Progress(Revision.ZERO, Revision.ZERO, Revision.ZERO),
+          true,
+          false,
+          Duration.ZERO);
 
   /**
    * Combines this result with a later result. The counts are added, and the other fields are taken
    * from the later result.
    */
   public PruneResult plus(PruneResult later) {
-    return new PruneResult(keys + later.keys, versions + later.versions, bytes + later.bytes, later.progress, later.complete, later.dryRun, later.took);
+    return new PruneResult(
+        keys + later.keys,
+        versions + later.versions,
+        bytes + later.bytes,
+        later.progress,
+        later.complete,
+        later.dryRun,
+        later.took);
   }
 }

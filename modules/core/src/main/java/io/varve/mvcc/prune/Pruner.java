@@ -78,7 +78,17 @@ public final class Pruner {
     boolean complete = request.dryRun() ? count(request, work, run) : remove(request, work, run);
     SnapshotRegistry snapshots = step.safePoint().snapshots();
     memTables.trim(snapshots.oldestReader());
-    return new PruneResult(run.keys(), run.versions(), run.bytes(), new PruneResult.Progress(logTrimmedBelow(request, work), new Revision(snapshots.highestSafePoint()), new Revision(pruner.position())), complete, request.dryRun(), Duration.ofNanos(System.nanoTime() - started));
+    return new PruneResult(
+        run.keys(),
+        run.versions(),
+        run.bytes(),
+        new PruneResult.Progress(
+            logTrimmedBelow(request, work),
+            new Revision(snapshots.highestSafePoint()),
+            new Revision(pruner.position())),
+        complete,
+        request.dryRun(),
+        Duration.ofNanos(System.nanoTime() - started));
   }
 
   /**

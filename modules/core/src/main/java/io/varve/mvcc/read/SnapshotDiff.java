@@ -46,11 +46,6 @@ public final class SnapshotDiff {
     return from.exactKeys().intersection(to.exactKeys());
   }
 
-  /** Throws REVISION_PRUNED unless {@code range} can be read in the earlier state. */
-  public void requireExact(KeyRange range) {
-    from.requireExact(range);
-  }
-
   /** Throws REVISION_PRUNED unless these keys can be read in both states. */
   public void requireExact(KeyRanges keys) {
     from.requireExact(keys);

@@ -70,13 +70,7 @@ public final class Timeline {
    * versions may be pruned.
    */
   public Revision oldestRevision() {
-    return new Revision(
-        Math.min(
-            snapshot,
-            keys.ranges().stream()
-                .mapToLong(snapshots.registry().safePoints()::highest)
-                .max()
-                .orElse(0)));
+    return new Revision(Math.min(snapshot, snapshots.registry().oldestOf(keys).value()));
   }
 
   /** Returns the last revision at or before {@code time}, whether it can be read or not. */

@@ -1,5 +1,6 @@
 package io.varve.mvcc.schema;
 
+import io.varve.log.codec.FieldWriter;
 import io.varve.log.codec.Varints;
 import io.varve.model.Revision;
 import io.varve.model.history.Attribution;
@@ -7,7 +8,6 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,21 +38,18 @@ final class AuthorBlock {
 
   private static final int MAX_BYTES = 4096;
 
-  private static final int MAX_VARINT_BYTES = 10;
-  private static final int INITIAL_BYTES = 256;
-
   /** The attribution of one commit. */
   record Attributed(long revision, Attribution attribution) {}
 
   private final Map<String, Integer> numbers = new HashMap<>();
-  private ByteBuffer row = ByteBuffer.allocate(INITIAL_BYTES);
+  private final FieldWriter row = new FieldWriter();
   private long lastRevision;
   private int commits;
 
   /** Adds a commit that is newer than all commits in the block. */
   void add(long revision, Attribution attribution) {
     String message = attribution.message();
-    putVarint(2 * (revision - lastRevision) + (message == null ? 0 : 1));
+    row.number(2 * (revision - lastRevision) + (message == null ? 0 : 1));
     putText(attribution.author());
     if (message != null) {
       putText(message);
@@ -63,30 +60,16 @@ final class AuthorBlock {
 
   private void putText(@Nullable String text) {
     if (text == null) {
-      putVarint(0);
+      row.number(0);
       return;
     }
     Integer known = numbers.get(text);
     if (known != null) {
-      putVarint(known);
+      row.number(known);
       return;
     }
     numbers.put(text, numbers.size() + 1);
-    byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-    putVarint(numbers.size());
-    putVarint(utf8.length);
-    reserve(utf8.length).put(utf8);
-  }
-
-  private void putVarint(long value) {
-    Varints.put(reserve(MAX_VARINT_BYTES), value);
-  }
-
-  private ByteBuffer reserve(int bytes) {
-    if (row.remaining() < bytes) {
-      row = ByteBuffer.allocate(2 * row.capacity() + bytes).put(row.flip());
-    }
-    return row;
+    row.number(numbers.size()).text(text);
   }
 
   boolean isEmpty() {
@@ -94,7 +77,7 @@ final class AuthorBlock {
   }
 
   boolean isFull() {
-    return commits >= MAX_COMMITS || row.position() >= MAX_BYTES;
+    return commits >= MAX_COMMITS || row.size() >= MAX_BYTES;
   }
 
   long lastRevision() {
@@ -102,7 +85,7 @@ final class AuthorBlock {
   }
 
   byte[] encode() {
-    return Arrays.copyOf(row.array(), row.position());
+    return row.toBytes();
   }
 
   /** Returns the commits of a row, oldest first. Throws {@code STORAGE_CORRUPTED}. */

@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -75,12 +75,7 @@ public final class RocksDbStorageService implements StorageService {
   private final AtomicLong ingestions = new AtomicLong();
   private final boolean readOnly;
 
-  /**
-   * Held while closing, so that concurrent callers of close return only when the store is closed.
-   */
-  private final ReentrantLock closing = new ReentrantLock();
-
-  @GuardedBy("closing")
+  @GuardedBy("this")
   private boolean closed;
 
   /**
@@ -163,14 +158,7 @@ public final class RocksDbStorageService implements StorageService {
    */
   public static RocksDbStorageService openReadOnly(
       RocksDbSettings settings, Path infoLogDirectory) {
-    RocksDbLibrary.load();
-    var directory = new RocksDbDirectory(settings.directory());
-    directory.requireStore();
-    return open(
-        settings,
-        (options, handles) ->
-            new RocksDbStorageService(
-                directory, options, handles, options.readOnlyDatabase(infoLogDirectory), true));
+    return openForReading(settings, options -> options.readOnlyDatabase(infoLogDirectory));
   }
 
   /**
@@ -178,15 +166,19 @@ public final class RocksDbStorageService implements StorageService {
    * those files fail.
    */
   public static RocksDbStorageService openDamaged(RocksDbSettings settings, Path infoLogDirectory) {
+    return openForReading(
+        settings, options -> options.readOnlyDatabase(infoLogDirectory).setParanoidChecks(false));
+  }
+
+  private static RocksDbStorageService openForReading(
+      RocksDbSettings settings, Function<RocksDbOptionsFactory, DBOptions> dbOptions) {
     RocksDbLibrary.load();
     var directory = new RocksDbDirectory(settings.directory());
     directory.requireStore();
     return open(
         settings,
-        (options, handles) -> {
-          DBOptions lenient = options.readOnlyDatabase(infoLogDirectory).setParanoidChecks(false);
-          return new RocksDbStorageService(directory, options, handles, lenient, true);
-        });
+        (options, handles) ->
+            new RocksDbStorageService(directory, options, handles, dbOptions.apply(options), true));
   }
 
   /**
@@ -528,9 +520,9 @@ public final class RocksDbStorageService implements StorageService {
     }
   }
 
+  /** Closes the store. Concurrent callers return only when the store is closed. */
   @Override
-  public void close() {
-    closing.lock();
+  public synchronized void close() {
     try {
       if (!closed) {
         closed = true;
@@ -540,8 +532,6 @@ public final class RocksDbStorageService implements StorageService {
       }
     } catch (RocksDBException e) {
       throw RocksDbErrors.translate("close", e);
-    } finally {
-      closing.unlock();
     }
   }
 

@@ -66,12 +66,7 @@ public sealed interface Operation {
    * Adds to a decimal integer in UTF-8; a key that does not exist counts as 0. Fails unless the sum
    * is from {@code min} to {@code max}.
    */
-  record Add(Key key, long delta, long min, long max) implements Operation {
-    /** Creates an addition without bounds. */
-    public Add(Key key, long delta) {
-      this(key, delta, Long.MIN_VALUE, Long.MAX_VALUE);
-    }
-  }
+  record Add(Key key, long delta, long min, long max) implements Operation {}
 
   /** Sets the expiry of a key, see {@link Value#expiresAtMs}; does nothing if it is missing. */
   record Touch(Key key, long expiresAtMs) implements Operation {}

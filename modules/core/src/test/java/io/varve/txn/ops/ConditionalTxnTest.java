@@ -285,7 +285,7 @@ final class ConditionalTxnTest {
 
   @Test
   void add_absent_countsFromZero() {
-    assertThat(run(new Operation.Add(A, -3)).results())
+    assertThat(run(new Operation.Add(A, -3, Long.MIN_VALUE, Long.MAX_VALUE)).results())
         .containsExactly(new OperationResult.Added(-3));
     assertThat(view.entries.get(A)).isNotNull();
     assertThat(view.entries.get(A).value()).isEqualTo(Value.of("-3"));
@@ -295,7 +295,7 @@ final class ConditionalTxnTest {
   void add_keepsTheContentType() {
     Value typed = Value.wrap(new byte[] {'4', '0'}, "text/plain");
     view.entries.put(A, new Entry(A, typed, new Revision(5)));
-    run(new Operation.Add(A, 2));
+    run(new Operation.Add(A, 2, Long.MIN_VALUE, Long.MAX_VALUE));
     assertThat(view.entries.get(A).value())
         .isEqualTo(Value.wrap(new byte[] {'4', '2'}, "text/plain"));
   }
@@ -304,7 +304,7 @@ final class ConditionalTxnTest {
   @ValueSource(strings = {"", "x", "+1", " 1", "1.0", "--1", "٣", "9223372036854775808", "1e3"})
   void add_otherText_isNotANumber(String text) {
     store("a", text);
-    assertThatThrownBy(() -> run(new Operation.Add(A, 1)))
+    assertThatThrownBy(() -> run(new Operation.Add(A, 1, Long.MIN_VALUE, Long.MAX_VALUE)))
         .isInstanceOfSatisfying(
             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_A_NUMBER));
   }
@@ -313,7 +313,7 @@ final class ConditionalTxnTest {
   @CsvSource({"9223372036854775807, 1", "-9223372036854775808, -1"})
   void add_overflow_isNotANumber(String text, long delta) {
     store("a", text);
-    assertThatThrownBy(() -> run(new Operation.Add(A, delta)))
+    assertThatThrownBy(() -> run(new Operation.Add(A, delta, Long.MIN_VALUE, Long.MAX_VALUE)))
         .hasMessage("Key a plus this delta does not fit 64 bits.");
   }
 

@@ -385,11 +385,18 @@ final class Simulation {
   MvccSettings someSettings() {
     Durability durability = List.of(Durability.values()).get(random.nextInt(3));
     long flushBytes = 500L + random.nextInt(random.nextBoolean() ? 2_000 : 15_000);
-    return MvccSettings.defaults(store.directory()).with(durability).with(new MemTableLimits(
-            flushBytes,
-            5 + random.nextInt(60),
-            flushBytes + 500 + random.nextInt(4_000),
-            1 + random.nextInt(8))).withCacheMaxBytes(random.nextBoolean() ? 2_000 : 1 << 20).with(somePolicy()).with(new LogRetention(Duration.ofMillis(random.nextInt(20_000)), random.nextInt(8_000))).withRevisionBlock(1 + random.nextInt(random.nextBoolean() ? 4 : 200));
+    return MvccSettings.defaults(store.directory())
+        .with(durability)
+        .with(
+            new MemTableLimits(
+                flushBytes,
+                5 + random.nextInt(60),
+                flushBytes + 500 + random.nextInt(4_000),
+                1 + random.nextInt(8)))
+        .withCacheMaxBytes(random.nextBoolean() ? 2_000 : 1 << 20)
+        .with(somePolicy())
+        .with(new LogRetention(Duration.ofMillis(random.nextInt(20_000)), random.nextInt(8_000)))
+        .withRevisionBlock(1 + random.nextInt(random.nextBoolean() ? 4 : 200));
   }
 
   TransactionSettings transactionSettings() {

@@ -309,7 +309,14 @@ final class SimulationRun {
   }
 
   private MvccSettings inDirectory(MvccSettings from) {
-    return MvccSettings.defaults(sim.store.directory()).with(from.durability()).with(from.limits().memTables()).withCacheMaxBytes(from.limits().cacheMaxBytes()).with(from.history().retention()).with(from.history().log()).withAcceptDataLoss(from.acceptDataLoss()).withRevisionBlock(from.revisionBlock());
+    return MvccSettings.defaults(sim.store.directory())
+        .with(from.durability())
+        .with(from.limits().memTables())
+        .withCacheMaxBytes(from.limits().cacheMaxBytes())
+        .with(from.history().retention())
+        .with(from.history().log())
+        .withAcceptDataLoss(from.acceptDataLoss())
+        .withRevisionBlock(from.revisionBlock());
   }
 
   private void checkRecovered() {
