@@ -5,6 +5,7 @@ import io.varve.config.settings.StoreProperties;
 import io.varve.feed.FeedEndReason;
 import io.varve.model.status.StoreState;
 import io.varve.model.status.StoreStatus;
+import io.varve.mvcc.MvccStore;
 import io.varve.runtime.MemoryBudget;
 import io.varve.runtime.MemoryLimit;
 import io.varve.store.StoreManager;
@@ -44,13 +45,14 @@ final class StoreLifecycle extends OneTimeLifecycle implements DisposableBean, E
 
   @Override
   void onStart() {
-    StoreStatus status = storeManager.store().status();
+    MvccStore store = storeManager.store();
+    StoreStatus status = store.status();
     log.info(
         "Store {} is {} at revision {}, {}, in {}",
-        status.storeId(),
+        store.storeId(),
         status.state(),
         status.revisions().visible(),
-        status.durability(),
+        store.durability(),
         settings.dataDir().toAbsolutePath().normalize());
     logMemory();
     if (status.state() == StoreState.READ_ONLY) {

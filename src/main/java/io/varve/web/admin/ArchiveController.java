@@ -20,7 +20,6 @@ import io.varve.checkpoint.TemporaryCheckpoint;
 import io.varve.jobs.WriteMonitor;
 import io.varve.model.KeyRange;
 import io.varve.model.LimitErrors;
-import io.varve.model.Revision;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.security.access.Action;
@@ -150,7 +149,7 @@ final class ArchiveController {
         HttpHeaders.CONTENT_DISPOSITION,
         "attachment; filename=varve-" + manifest.id() + (encryption.isOn() ? ".tar.enc" : ".tar"));
     response.setHeader(RevisionHeaders.STORE_ID, manifest.storeId());
-    headers.set(response, new Revision(manifest.revision()));
+    headers.set(response, manifest.descriptor().revision());
     audit.logBeforeBody(request, response);
     LongConsumer pace = new DownloadPace(this::isSpaceShort, System::nanoTime);
     try {

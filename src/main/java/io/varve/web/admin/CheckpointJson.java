@@ -68,15 +68,15 @@ final class CheckpointJson {
           manifest.id(),
           manifest.revision(),
           manifest.bytes(),
-          manifest.keys(),
+          manifest.digest().keys(),
           manifest.createdAt(),
           manifest.origin(),
           manifest.storeId(),
           manifest.ceiling(),
-          manifest.formatVersion(),
+          manifest.descriptor().formatVersion(),
           manifest.engineVersion(),
           manifest.varveVersion(),
-          manifest.contentSha256());
+          manifest.digest().sha256());
     }
   }
 

@@ -127,10 +127,10 @@ final class StatusController {
     return new StatusResponse(
         HealthJson.of(health.judge()),
         version,
-        store.storeId().text(),
+        session.store().storeId().text(),
         store.state(),
         store.stateReason().isEmpty() ? null : store.stateReason(),
-        store.durability().name(),
+        session.store().durability().name(),
         Duration.between(startedAt, now).toSeconds(),
         store.revisions().visible().value(),
         store.revisions().durable().value(),

@@ -7,6 +7,10 @@ import io.varve.checkpoint.Checkpoint;
 import io.varve.checkpoint.CheckpointManifest;
 import io.varve.checkpoint.CheckpointOrigin;
 import io.varve.jobs.CheckpointJob;
+import io.varve.model.Revision;
+import io.varve.model.StoreId;
+import io.varve.mvcc.read.StateDigest;
+import io.varve.mvcc.recovery.CheckpointDescriptor;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,7 +77,14 @@ final class CheckpointPropertiesTest {
     return new Checkpoint(
         "any",
         new CheckpointManifest(
-            "any", "store", 1, 1, at, CheckpointOrigin.SCHEDULED, 3, "1", "1", 1, 1, "sum"));
+            "any",
+            new CheckpointDescriptor(StoreId.of(1), new Revision(1), new Revision(1), 3),
+            at,
+            CheckpointOrigin.SCHEDULED,
+            "1",
+            "1",
+            1,
+            new StateDigest(1, "sum")));
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.varve.checkpoint;
 
 import io.varve.migration.Formats;
-import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
@@ -59,17 +58,10 @@ public final class CheckpointCopy {
       throw damaged("It has " + found.size() + " of its " + expected.size() + " files.");
     }
     CheckpointManifest manifest = ManifestFile.parse(manifestFile);
-    if (manifest == null || !isPlausible(manifest)) {
+    if (manifest == null || !isId(manifest.id())) {
       throw damaged("File " + MANIFEST + " is not a valid manifest.");
     }
     return new CheckpointCopy(manifest);
-  }
-
-  private static boolean isPlausible(CheckpointManifest manifest) {
-    return isId(manifest.id())
-        && manifest.revision() >= 0
-        && manifest.revision() <= Revision.MAX_VALUE
-        && manifest.ceiling() <= Revision.MAX_VALUE;
   }
 
   /** Returns the error for a damaged backup. The problem is given as a complete sentence. */
@@ -90,7 +82,7 @@ public final class CheckpointCopy {
    * BACKUP_DAMAGED} and {@code UNKNOWN_FORMAT}.
    */
   public void verifyContent(Path database, CheckpointReader reader) {
-    Formats.requireOfCheckpoint(manifest.id(), manifest.formatVersion());
+    Formats.requireOfCheckpoint(manifest.id(), manifest.descriptor().formatVersion());
     List<String> problems = new ArrayList<>();
     var _ = new CheckpointVerifier(reader).compareContent(database, manifest, problems);
     if (!problems.isEmpty()) {

@@ -96,7 +96,7 @@ final class CheckpointRestorer {
           copy(checkpoint, staging);
           return new RestoreSource.Copy(
               manifest.id(),
-              new Revision(manifest.revision()),
+              manifest.descriptor().revision(),
               manifest.ceiling(),
               manifest.createdAt());
         },

@@ -180,17 +180,13 @@ public final class CheckpointService {
         new CheckpointManifest(
             freeId(
                 new CheckpointId(CheckpointId.stampOf(createdAt), created.revision().value(), 1)),
-            created.storeId().text(),
-            created.revision().value(),
-            created.ceiling().value(),
+            created,
             createdAt,
             origin,
-            created.formatVersion(),
             engine.version(),
             settings.varveVersion(),
             bytes,
-            digest.keys(),
-            digest.sha256());
+            digest);
     byte[] json = ManifestFile.format(manifest);
     disk.write(building.resolve(ManifestFile.NAME), json);
     sums.put(ManifestFile.NAME, Sha256.of(json));
@@ -373,7 +369,7 @@ public final class CheckpointService {
 
   private boolean hasOtherFormat(CheckpointId id) {
     CheckpointManifest manifest = ManifestFile.read(pathOf(id));
-    return manifest != null && !Formats.isKnown(manifest.formatVersion());
+    return manifest != null && !Formats.isKnown(manifest.descriptor().formatVersion());
   }
 
   private @Nullable CheckpointId newestValid(Predicate<CheckpointId> isIntact) {

@@ -2,7 +2,6 @@ package io.varve.checkpoint;
 
 import io.varve.migration.Formats;
 import io.varve.model.PathRedactor;
-import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
@@ -47,7 +46,7 @@ final class CheckpointVerifier {
     } else if (!manifest.id().equals(id.text())) {
       problems.add("The manifest belongs to another checkpoint.");
     } else if (problems.isEmpty()) {
-      Formats.requireOfCheckpoint(id.text(), manifest.formatVersion());
+      Formats.requireOfCheckpoint(id.text(), manifest.descriptor().formatVersion());
     }
     StateDigest digest =
         manifest != null && problems.isEmpty()
@@ -143,11 +142,15 @@ final class CheckpointVerifier {
   @Nullable StateDigest compareContent(
       Path database, CheckpointManifest manifest, List<String> problems) {
     try {
-      StateDigest digest = content.verifyAndDigest(database, new Revision(manifest.revision()));
-      if (digest.keys() != manifest.keys()) {
+      StateDigest digest = content.verifyAndDigest(database, manifest.descriptor().revision());
+      if (digest.keys() != manifest.digest().keys()) {
         problems.add(
-            "It has " + digest.keys() + " keys; at its creation it had " + manifest.keys() + ".");
-      } else if (!digest.sha256().equals(manifest.contentSha256())) {
+            "It has "
+                + digest.keys()
+                + " keys; at its creation it had "
+                + manifest.digest().keys()
+                + ".");
+      } else if (!digest.sha256().equals(manifest.digest().sha256())) {
         problems.add("The hash of its content differs from the one in its manifest.");
       }
       return digest;
@@ -155,8 +158,6 @@ final class CheckpointVerifier {
       throwIfStopping(e);
       problems.add(
           "Its database cannot be read: " + PathRedactor.removeFrom(StoreErrors.damage(e)));
-    } catch (IllegalArgumentException _) {
-      problems.add("The revision in the manifest is invalid.");
     }
     return null;
   }

@@ -1,10 +1,15 @@
 package io.varve.checkpoint;
 
+import io.varve.model.Revision;
+import io.varve.model.StoreId;
+import io.varve.mvcc.read.StateDigest;
+import io.varve.mvcc.recovery.CheckpointDescriptor;
 import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -14,19 +19,26 @@ import tools.jackson.databind.json.JsonMapper;
 final class ManifestFile {
   static final String NAME = "manifest.json";
 
-  private static final JsonMapper JSON =
-      JsonMapper.builder()
-          .enable(SerializationFeature.INDENT_OUTPUT)
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .enable(
-              DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
-              DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-          .build();
-
   private ManifestFile() {}
 
   static byte[] format(CheckpointManifest manifest) {
-    return JSON.writeValueAsBytes(manifest);
+    CheckpointDescriptor descriptor = manifest.descriptor();
+    JsonNode json =
+        JsonMapper.shared()
+            .createObjectNode()
+            .put("id", manifest.id())
+            .put("storeId", descriptor.storeId().text())
+            .put("revision", descriptor.revision().value())
+            .put("ceiling", descriptor.ceiling().value())
+            .put("createdAt", manifest.createdAt().toString())
+            .put("origin", manifest.origin().name())
+            .put("formatVersion", descriptor.formatVersion())
+            .put("engineVersion", manifest.engineVersion())
+            .put("varveVersion", manifest.varveVersion())
+            .put("bytes", manifest.bytes())
+            .put("keys", manifest.digest().keys())
+            .put("contentSha256", manifest.digest().sha256());
+    return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsBytes(json);
   }
 
   /**
@@ -40,9 +52,26 @@ final class ManifestFile {
   /** Parses the content of the file; returns null if it is invalid. */
   static @Nullable CheckpointManifest parse(byte[] content) {
     try {
-      return JSON.readValue(content, CheckpointManifest.class);
-    } catch (JacksonException _) {
+      JsonNode json = JsonMapper.shared().readTree(content);
+      return new CheckpointManifest(
+          text(json, "id"),
+          new CheckpointDescriptor(
+              new StoreId(text(json, "storeId")),
+              new Revision(json.path("revision").longValue()),
+              new Revision(json.path("ceiling").longValue()),
+              json.path("formatVersion").intValue()),
+          Instant.parse(text(json, "createdAt")),
+          CheckpointOrigin.valueOf(text(json, "origin")),
+          text(json, "engineVersion"),
+          text(json, "varveVersion"),
+          json.path("bytes").longValue(),
+          new StateDigest(json.path("keys").longValue(), text(json, "contentSha256")));
+    } catch (JacksonException | IllegalArgumentException | DateTimeException _) {
       return null;
     }
+  }
+
+  private static String text(JsonNode json, String field) {
+    return json.path(field).stringValueOpt().orElseThrow(IllegalArgumentException::new);
   }
 }

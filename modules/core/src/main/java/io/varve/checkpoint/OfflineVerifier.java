@@ -50,7 +50,7 @@ public final class OfflineVerifier {
   }
 
   private static boolean hasOtherFormat(@Nullable CheckpointManifest manifest) {
-    return manifest != null && !Formats.isKnown(manifest.formatVersion());
+    return manifest != null && !Formats.isKnown(manifest.descriptor().formatVersion());
   }
 
   private static long revision(Result result) {

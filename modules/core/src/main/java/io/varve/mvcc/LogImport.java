@@ -40,7 +40,7 @@ public final class LogImport implements AutoCloseable {
     MvccSettings defaults = MvccSettings.defaults(scratch);
     var logs = new CommitLogOptions(defaults.logs().directory(), SEGMENT_BYTES);
     MvccSettings settings =
-        MvccSettings.defaults(scratch)
+        defaults
             .with(LIMITS)
             .withCacheMaxBytes(CACHE_BYTES)
             .with(logs.with((LogReplication) DiscardingCommitLog::new));

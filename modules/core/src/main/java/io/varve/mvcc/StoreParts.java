@@ -341,10 +341,8 @@ final class StoreParts {
     MemTableView view = memTables.view();
     long visible = watermarks.visible();
     return new StoreStatus(
-        storeId,
         state.state(),
         state.reason(),
-        settings.durability(),
         new StoreStatus.Revisions(
             new Revision(visible),
             new Revision(watermarks.durable()),

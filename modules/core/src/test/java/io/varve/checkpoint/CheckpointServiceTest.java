@@ -11,6 +11,7 @@ import io.varve.model.Value;
 import io.varve.model.api.Durability;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
+import io.varve.mvcc.read.StateDigest;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageFile;
@@ -81,10 +82,11 @@ final class CheckpointServiceTest {
     assertThat(manifest.ceiling()).isGreaterThanOrEqualTo(50);
     assertThat(manifest.createdAt()).isEqualTo(fixture.clock().instant());
     assertThat(manifest.origin()).isEqualTo(CheckpointOrigin.MANUAL);
-    assertThat(manifest.formatVersion()).isEqualTo(StoreFormat.NEWEST);
+    assertThat(manifest.descriptor().formatVersion()).isEqualTo(StoreFormat.NEWEST);
     assertThat(manifest.engineVersion()).matches("[0-9]+\\.[0-9]+\\.[0-9]+");
     assertThat(manifest.varveVersion()).isEqualTo("1.2.3");
-    assertThat(manifest.keys()).isEqualTo(CheckpointFixture.state(fixture.store(), 50).size());
+    assertThat(manifest.digest().keys())
+        .isEqualTo(CheckpointFixture.state(fixture.store(), 50).size());
     assertThat(manifest.bytes()).isEqualTo(bytesOf(pathOf(manifest).resolve("db")));
     assertThat(service.get(manifest.id()))
         .isEqualTo(new Checkpoint(manifest.id(), manifest))
@@ -162,7 +164,7 @@ final class CheckpointServiceTest {
     assertThat(found.problems()).isEmpty();
     assertThat(found.ok()).isTrue();
     assertThat(found.id()).isEqualTo(manifest.id());
-    assertThat(found.keys()).isEqualTo(manifest.keys());
+    assertThat(found.keys()).isEqualTo(manifest.digest().keys());
     assertThat(found.revision()).isEqualTo(manifest.revision());
     assertThat(found.files()).isEqualTo(before.keySet().stream().filter(this::isFile).count() - 1);
     assertThat(found.bytes()).isGreaterThan(manifest.bytes());
@@ -252,12 +254,12 @@ final class CheckpointServiceTest {
     CheckpointManifest manifest = create(CheckpointOrigin.MANUAL);
     fixture.put("k", "more");
     CheckpointManifest later = create(CheckpointOrigin.MANUAL);
-    replaceManifest(later, manifest.contentSha256(), later.keys());
+    replaceManifest(later, manifest.digest().sha256(), later.digest().keys());
     assertThat(service.verify(later.id()).problems())
         .containsExactly("The hash of its content differs from the one in its manifest.");
-    replaceManifest(later, later.contentSha256(), later.keys() + 1);
+    replaceManifest(later, later.digest().sha256(), later.digest().keys() + 1);
     assertThat(service.verify(later.id()).problems().getFirst()).contains("keys");
-    replaceManifest(later, later.contentSha256(), later.keys());
+    replaceManifest(later, later.digest().sha256(), later.digest().keys());
     assertThat(service.verify(later.id()).ok()).isTrue();
   }
 
@@ -280,17 +282,13 @@ final class CheckpointServiceTest {
     var changed =
         new CheckpointManifest(
             of.id(),
-            of.storeId(),
-            of.revision(),
-            of.ceiling(),
+            of.descriptor(),
             of.createdAt(),
             of.origin(),
-            of.formatVersion(),
             of.engineVersion(),
             of.varveVersion(),
             of.bytes(),
-            keys,
-            sha256);
+            new StateDigest(keys, sha256));
     Files.write(pathOf(of).resolve(ManifestFile.NAME), ManifestFile.format(changed));
     writeSums(pathOf(of));
   }

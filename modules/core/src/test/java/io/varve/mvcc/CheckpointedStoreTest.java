@@ -119,7 +119,7 @@ final class CheckpointedStoreTest {
     model.checkFrom(restored, 0);
     StoreStatus status = restored.status();
     assertThat(status.state()).isEqualTo(StoreState.OPEN);
-    assertThat(status.storeId()).isEqualTo(NEW_ID);
+    assertThat(restored.storeId()).isEqualTo(NEW_ID);
     assertThat(status.revisions().lost())
         .containsExactly(new LostRevisions(made.revision(), ceiling));
     assertThat(ceiling.value()).isGreaterThanOrEqualTo(lastAssigned);

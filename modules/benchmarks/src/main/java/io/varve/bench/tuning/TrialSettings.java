@@ -40,7 +40,7 @@ record TrialSettings(RocksDbSettings engine, MvccSettings store) {
     long versions =
         changes.take("prune.keep-versions", RetentionPolicy.DEFAULT_RETENTION.keepVersions());
     MvccSettings store =
-        MvccSettings.defaults(directory)
+        defaults
             .with(changes.takeDurability())
             .with(
                 new MemTableLimits(

@@ -1,17 +1,13 @@
 package io.varve.model.status;
 
 import io.varve.model.Revision;
-import io.varve.model.StoreId;
-import io.varve.model.api.Durability;
 import java.util.List;
 
 /**
  * The status of a store at one moment.
  *
- * @param storeId the id of the store
  * @param state the state of the store
  * @param stateReason the reason why it is not open, or empty
- * @param durability the durability of acknowledged commits
  * @param revisions its revisions
  * @param unflushed the commits that are only in the heap and the commit log
  * @param snapshots the snapshots, which keep old versions readable
@@ -20,10 +16,8 @@ import java.util.List;
  * @param engine statistics of the storage engine
  */
 public record StoreStatus(
-    StoreId storeId,
     StoreState state,
     String stateReason,
-    Durability durability,
     Revisions revisions,
     Unflushed unflushed,
     Snapshots snapshots,
