@@ -21,6 +21,10 @@ import io.varve.mvcc.StoreCommits;
 import io.varve.mvcc.holds.Tags;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.Snapshot;
+import io.varve.mvcc.schema.StoreFormat;
+import io.varve.mvcc.schema.StoreMeta;
+import io.varve.storage.rocksdb.RocksDbSettings;
+import io.varve.storage.rocksdb.RocksDbStorageService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -425,6 +429,22 @@ final class EraserTest {
     assertThat(source.warnings)
         .anyMatch(warning -> warning.contains(ERASED))
         .noneMatch(warning -> warning.contains(noRecord));
+  }
+
+  @Test
+  void restoreThatGoesBackFromALaterRelease_repeatsItsErasures() {
+    long leaked = backUpSecret();
+    var _ = source.put(KEY.toString(), "rotated");
+    var _ = source.store().eraser().order(KeyRange.single(KEY));
+    source.close();
+    try (var later =
+        RocksDbStorageService.open(RocksDbSettings.defaults(source.directory.resolve("db")))) {
+      new StoreFormat(new StoreMeta(later)).raiseTo(StoreFormat.NEWEST + 1);
+    }
+
+    var _ = source.restore(source.location(), leaked);
+
+    assertThat(source.warnings).anyMatch(warning -> warning.contains(ERASED));
   }
 
   /** Version 0.4.0 has uploaded erasures without marks. */

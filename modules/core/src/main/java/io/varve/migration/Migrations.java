@@ -1,6 +1,8 @@
 package io.varve.migration;
 
 import io.varve.mvcc.MvccSettings;
+import io.varve.mvcc.schema.StoreFormat;
+import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageFile;
 import io.varve.storage.StorageService;
@@ -104,12 +106,7 @@ public final class Migrations {
   static void run(OlderStore store) {
     try {
       store.requireKnownFormat();
-      store.requireSpace(
-          STEPS.stream()
-              .map(step -> step.on.apply(store))
-              .filter(Migration::isDue)
-              .mapToLong(Migration::bytesNeeded)
-              .sum());
+      store.requireSpace(bytesNeeded(store));
       for (Step step : STEPS) {
         Migration migration = step.on.apply(store);
         if (migration.isDue()) {
@@ -123,6 +120,42 @@ public final class Migrations {
       store.storage().close();
       throw e;
     }
+  }
+
+  private static long bytesNeeded(OlderStore store) {
+    return STEPS.stream()
+        .map(step -> step.on.apply(store))
+        .filter(Migration::isDue)
+        .mapToLong(Migration::bytesNeeded)
+        .sum();
+  }
+
+  /** Whether the disk now has the space that {@link #run} needs. Only reads {@code engine}. */
+  public static boolean hasSpace(
+      RocksDbStorageService engine, Path database, MvccSettings settings, InstantSource clock) {
+    return hasSpace(
+        new OlderStore(engine, engine, sharedIn(database), settings, clock, BATCH_BYTES));
+  }
+
+  static boolean hasSpace(OlderStore store) {
+    return bytesNeeded(store) <= store.storage().stats().diskFreeBytes();
+  }
+
+  /**
+   * Returns a {@link #view(RocksDbStorageService) view}, or {@code engine} itself if a later
+   * release has written it. The restore that goes back from such a release must still learn the
+   * erasures and the revisions of the store that it replaces.
+   */
+  public static StorageService viewEvenIfNewer(RocksDbStorageService engine) {
+    try {
+      if (new StoreMeta(engine).format() > StoreFormat.NEWEST) {
+        return engine;
+      }
+    } catch (RuntimeException | Error e) {
+      engine.close();
+      throw e;
+    }
+    return view(engine);
   }
 
   /** Returns a view of the flushed data of a database that is open for reading only. */

@@ -1,7 +1,6 @@
 package io.varve.migration;
 
-import io.varve.model.StoreErrors;
-import io.varve.model.api.ErrorCode;
+import io.varve.model.LimitErrors;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.table.MetaRow;
 import io.varve.storage.ColumnFamily;
@@ -11,6 +10,7 @@ import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -70,11 +70,12 @@ record OlderStore(
   void requireSpace(long bytes) {
     long free = bytes == 0 ? 0 : storage.stats().diskFreeBytes();
     if (free < bytes) {
-      throw StoreErrors.of(
-          ErrorCode.DISK_FULL,
-          ("The upgrade of the store needs %s bytes of disk space, and %s are free. Delete old"
-                  + " checkpoints, or enlarge the volume. Varve 0.5.0 can still open the store.")
-              .formatted(bytes, free));
+      throw LimitErrors.full(
+          "The disk lacks the space for the upgrade of the store.",
+          "The upgrade of the store needs %s bytes of disk space, and %s are free."
+              .formatted(bytes, free),
+          " Delete old checkpoints, or enlarge the volume. Varve 0.5.0 can still open the store.",
+          Map.of());
     }
   }
 }

@@ -99,7 +99,7 @@ public final class LimitErrors {
   }
 
   /** Only the message has the figures, because they tell how much other callers store. */
-  private static StoreException full(
+  public static StoreException full(
       String fact, String figures, String remedy, Map<String, ?> context) {
     return new StoreException(ErrorCode.DISK_FULL, figures + remedy, fact + remedy, context, null);
   }

@@ -7,6 +7,7 @@ import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import java.nio.file.Path;
+import java.util.concurrent.locks.Lock;
 
 /** Opens checkpoints with the settings of the store, but a small cache, since each is read once. */
 public final class RocksDbCheckpointEngine implements CheckpointEngine {
@@ -20,7 +21,7 @@ public final class RocksDbCheckpointEngine implements CheckpointEngine {
 
   @Override
   public StorageService openReadOnly(Path database, Path infoLogDirectory) {
-    return Migrations.view(
+    return Migrations.viewEvenIfNewer(
         RocksDbStorageService.openReadOnly(settings.withDirectory(database), infoLogDirectory));
   }
 

@@ -25,6 +25,8 @@ import io.varve.storage.rocksdb.RocksDbStorageService;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,16 +65,21 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
       StoreManager.ReopenSettings reopen,
       Path logDirectory,
       Consumer<MvccStore> onOpened) {
+    // A reopening interrupts reads, so it waits until a refused migration can succeed.
+    var mayMigrate = new AtomicReference<BooleanSupplier>(() -> true);
     return new StoreManager(
         (events, before) -> {
-          MvccStore store = openOrPlaceholder(events, before);
+          mayMigrate.set(() -> true);
+          MvccStore store = openOrPlaceholder(events, before, mayMigrate::set);
           onOpened.accept(store);
           return store;
         },
         sessions::create,
         listener,
         reopen,
-        () -> mayReopen(sessions.admission(), settings.directory(), logDirectory));
+        () ->
+            mayMigrate.get().getAsBoolean()
+                && mayReopen(sessions.admission(), settings.directory(), logDirectory));
   }
 
   /**
@@ -94,6 +101,15 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
    * RocksDbStorageService#open} and {@link MvccStoreFactory#open} throw.
    */
   public MvccStore open(MvccListener listener, @Nullable ReopenState before) {
+    return open(listener, before, _ -> {});
+  }
+
+  /**
+   * Opens the store. If its migration lacks space, {@code awaited} receives a test for that space,
+   * which works while the returned store is open.
+   */
+  private MvccStore open(
+      MvccListener listener, @Nullable ReopenState before, Consumer<BooleanSupplier> awaited) {
     StoreCopy copy = StoreCopy.at(settings.directory());
     if (copy != null) {
       return openCopy(copy, listener);
@@ -113,7 +129,7 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
       try {
         Migrations.run(storage, engine.directory(), settings, clock);
       } catch (StoreException e) {
-        return openUnmigrated(listener, before, e);
+        return openUnmigrated(listener, before, e, awaited);
       }
       return MvccStoreFactory.open(
           storage, settings, clock, StoreId.of(new SecureRandom().nextLong()), listener, before);
@@ -130,9 +146,10 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
    * Opens the store. If the store of a cluster node is corrupt, opens an empty placeholder store
    * instead.
    */
-  public MvccStore openOrPlaceholder(MvccListener listener, @Nullable ReopenState before) {
+  private MvccStore openOrPlaceholder(
+      MvccListener listener, @Nullable ReopenState before, Consumer<BooleanSupplier> awaited) {
     try {
-      return open(listener, before);
+      return open(listener, before, awaited);
     } catch (StoreException e) {
       LogReplication replication = settings.logs().replication();
       if (replication == null) {
@@ -168,16 +185,23 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
    * Otherwise throws {@code failure}.
    */
   private MvccStore openUnmigrated(
-      MvccListener listener, @Nullable ReopenState before, StoreException failure) {
+      MvccListener listener,
+      @Nullable ReopenState before,
+      StoreException failure,
+      Consumer<BooleanSupplier> awaited) {
     if (settings.logs().replication() != null) {
       throw failure;
     } else if (failure.code() == ErrorCode.DISK_FULL) {
-      return openReadOnly(listener, before, failure);
+      log.error("The store is read-only until it is upgraded. {}", failure.getMessage());
+      RocksDbStorageService unchanged = openUnchanged(failure);
+      MvccStore store = openReadOnly(unchanged, listener, before, failure);
+      awaited.accept(() -> Migrations.hasSpace(unchanged, engine.directory(), settings, clock));
+      return store;
     } else if (failure.code() != ErrorCode.STORAGE_CORRUPTED) {
       throw failure;
     }
     // Unlike a full disk, damage does not pass, so the store is not reopened.
-    Migrations.View view = viewUnchanged(failure);
+    Migrations.View view = Migrations.view(openUnchanged(failure), settings, clock);
     log.error("The store is read-only until it is repaired. {}", failure.getMessage());
     return MvccStoreFactory.openCopy(
         view.storage(), view.settings(), clock, listener, true, failure);
@@ -219,17 +243,25 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
     if (before != null && before.hasCommits()) {
       throw reason;
     }
-    Migrations.View view = viewUnchanged(reason);
+    return openReadOnly(openUnchanged(reason), listener, before, reason);
+  }
+
+  private MvccStore openReadOnly(
+      RocksDbStorageService unchanged,
+      MvccListener listener,
+      @Nullable ReopenState before,
+      StoreException reason) {
+    Migrations.View view = Migrations.view(unchanged, settings, clock);
     return MvccStoreFactory.openReadOnly(
         view.storage(), view.settings(), clock, listener, before, reason);
   }
 
-  private Migrations.View viewUnchanged(StoreException ifNoStore) {
+  private RocksDbStorageService openUnchanged(StoreException ifNoStore) {
     RocksDbStorageService unchanged = RocksDbStorageService.openUnchanged(engine);
     if (unchanged == null) {
       throw ifNoStore;
     }
-    return Migrations.view(unchanged, settings, clock);
+    return unchanged;
   }
 
   /**

@@ -29,6 +29,7 @@ import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
+import io.varve.store.RocksDbCheckpointEngine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -232,7 +233,8 @@ public final class CheckpointFixture implements StoreRestarter {
 
     @Override
     public StorageService openReadOnly(Path database, Path infoLogDirectory) {
-      return RocksDbStorageService.openReadOnly(settings(database), infoLogDirectory);
+      return new RocksDbCheckpointEngine(settings(database))
+          .openReadOnly(database, infoLogDirectory);
     }
 
     @Override

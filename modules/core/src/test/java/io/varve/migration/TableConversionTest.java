@@ -10,6 +10,7 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Value;
 import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.read.TableComparison;
 import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.TableState;
@@ -23,8 +24,10 @@ import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -34,6 +37,7 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,26 +102,39 @@ final class TableConversionTest {
   }
 
   @Test
-  void conversion_withoutSpace_changesNothing_andCountsTheFilesOfCheckpoints() {
+  void conversion_withoutSpace_changesNothing_andCountsTheFilesOfCheckpoints() throws IOException {
     createLargeStore();
     List<String> before;
     long needed;
+    long alone;
     try (var engine = RocksDbStorageService.open(database())) {
       before = rows(engine);
       long stored = engine.stats().liveSstBytes();
-      long alone = new TableConversion(older(engine, engine, 1)).bytesNeeded();
+      alone = new TableConversion(older(engine, engine, 1)).bytesNeeded();
       engine.checkpoint(directory.resolve("checkpoint"));
       needed = new TableConversion(older(engine, engine, 1)).bytesNeeded();
       assertThat(alone).isLessThan(stored);
       assertThat(needed).isGreaterThan(stored);
 
-      assertThatThrownBy(() -> Migrations.run(older(new SmallDisk(engine, alone), engine, 1)))
+      OlderStore tooSmall = older(new SmallDisk(engine, alone), engine, 1);
+      assertThatThrownBy(() -> Migrations.run(tooSmall))
           .hasFieldOrPropertyWithValue("code", ErrorCode.DISK_FULL)
-          .hasMessageContaining("needs %s bytes of disk space, and %s are free", needed, alone);
+          .hasMessageContaining("needs %s bytes of disk space, and %s are free", needed, alone)
+          .extracting(refusal -> ((StoreException) refusal).detail())
+          .asString()
+          .as("every caller sees the detail")
+          .doesNotContain(Long.toString(needed), Long.toString(alone));
     }
 
     try (var engine = RocksDbStorageService.open(database())) {
       assertThat(rows(engine)).isEqualTo(before);
+      assertThat(Migrations.hasSpace(older(new SmallDisk(engine, alone), engine, 1))).isFalse();
+      try (Stream<Path> links = Files.list(directory.resolve("checkpoint"))) {
+        for (Path link : links.toList()) {
+          Files.delete(link);
+        }
+      }
+      assertThat(Migrations.hasSpace(older(new SmallDisk(engine, alone), engine, 1))).isTrue();
       Migrations.run(older(new SmallDisk(engine, needed), engine, 1 << 30));
       assertThat(TableState.read(engine).keys()).isEqualTo(history.size() - 1);
     }
