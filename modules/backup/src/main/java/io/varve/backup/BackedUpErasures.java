@@ -1,7 +1,6 @@
 package io.varve.backup;
 
 import io.varve.model.StoreId;
-import io.varve.model.api.StoreException;
 import io.varve.model.history.Erasure;
 import io.varve.model.history.Erasure.Obstacle;
 import java.time.Instant;
@@ -67,10 +66,8 @@ final class BackedUpErasures {
         others.put(other, mark > newest ? 0 : mark); // a higher mark is of another history
       }
     }
-    List<BackupCheckpoint> all = uploader.catalog().checkpoints();
     Map<BackupCheckpoint, Long> checkpoints = new LinkedHashMap<>();
-    for (BackupCheckpoint kept :
-        all.subList(BackupCheckpoint.firstNeeded(all, keptSince), all.size())) {
+    for (BackupCheckpoint kept : uploader.catalog().neededSince(keptSince)) {
       Long cached = known == null ? null : known.checkpoints.get(kept);
       checkpoints.put(kept, cached == null ? readErasedTo(kept) : cached);
     }
@@ -79,12 +76,9 @@ final class BackedUpErasures {
   }
 
   private long readErasedTo(BackupCheckpoint checkpoint) {
-    try {
-      return BackupManifest.readEither(objects, storeId, checkpoint).erasedTo();
-    } catch (StoreException e) {
-      var _ = BackupErrors.damageOf(e);
-      return 0; // a damaged checkpoint may have anything
-    }
+    return BackupErrors.unlessDamaged(() -> BackupManifest.readEither(objects, storeId, checkpoint))
+        .map(BackupManifest::erasedTo)
+        .orElse(0L); // a damaged checkpoint may have anything
   }
 
   /** Whether a checkpoint is known to be older than the end of the erasure {@code revision}. */

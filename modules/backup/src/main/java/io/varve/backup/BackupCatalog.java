@@ -163,6 +163,12 @@ public final class BackupCatalog {
     return checkpoints;
   }
 
+  /** The checkpoints that a restore to {@code since} or later needs, the oldest first. */
+  List<BackupCheckpoint> neededSince(Instant since) {
+    int first = BackupCheckpoint.firstNeeded(checkpoints, since);
+    return checkpoints.subList(first, checkpoints.size());
+  }
+
   boolean isEmpty() {
     return checkpoints.isEmpty() && log.isEmpty();
   }
@@ -224,7 +230,7 @@ public final class BackupCatalog {
 
   /** Reads the losses that the writer has recorded, the oldest first. */
   List<LostRevisionTable.Loss> readLosses(ObjectStore objects) {
-    return ObjectNames.parse(objects.list(storeId + "/" + LOSSES, "").keySet(), 4)
+    return ObjectNames.parse(objects.list(storeId, LOSSES).keySet(), 4)
         .filter(name -> name[0] < name[1] && name[1] <= Revision.MAX_VALUE)
         .map(
             name ->
@@ -237,7 +243,7 @@ public final class BackupCatalog {
 
   /** Reads the periods of wrong commit times that the writer has recorded. */
   List<ClockError> readClockErrors(ObjectStore objects) {
-    return ObjectNames.parse(objects.list(storeId + "/" + CLOCK_ERRORS, "").keySet(), 2)
+    return ObjectNames.parse(objects.list(storeId, CLOCK_ERRORS).keySet(), 2)
         .map(name -> new ClockError(name[0], name[1]))
         .toList();
   }
@@ -264,7 +270,7 @@ public final class BackupCatalog {
   /** Returns the breaks in the log after {@code revision} that no writer has recorded as gaps. */
   List<Break> readBreaksAfter(long revision, ObjectStore objects) {
     Set<Long> resumed =
-        ObjectNames.parse(objects.list(storeId + "/" + GAPS, "").keySet(), 2)
+        ObjectNames.parse(objects.list(storeId, GAPS).keySet(), 2)
             .map(gap -> gap[1])
             .collect(Collectors.toSet());
     List<Break> breaks = new ArrayList<>();

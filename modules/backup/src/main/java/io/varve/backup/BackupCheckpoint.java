@@ -33,7 +33,7 @@ public record BackupCheckpoint(long revision, Instant createdAt, long bytes, Str
 
   /** Lists the manifests in a directory, by revision and then by time. */
   static List<BackupCheckpoint> list(ObjectStore objects, StoreId storeId, String directory) {
-    return objects.list(storeId + "/" + directory, "").keySet().stream()
+    return objects.list(storeId, directory).keySet().stream()
         .map(NAME::matcher)
         .filter(Matcher::matches)
         .map(

@@ -6,6 +6,8 @@ import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Creates the errors of continuous backups. No message contains a credential. */
@@ -35,6 +37,16 @@ final class BackupErrors {
       throw e;
     }
     return e.detail();
+  }
+
+  /** Returns the result of {@code read}, or nothing if it throws {@code BACKUP_DAMAGED}. */
+  static <T> Optional<T> unlessDamaged(Supplier<T> read) {
+    try {
+      return Optional.of(read.get());
+    } catch (StoreException e) {
+      var _ = damageOf(e);
+      return Optional.empty();
+    }
   }
 
   /** Each of the {@code problems} is a sentence about one object or store. */

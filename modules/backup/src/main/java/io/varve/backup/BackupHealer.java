@@ -70,16 +70,14 @@ final class BackupHealer {
   /** Runs a pass over the objects that a restore to {@code keptSince} or later needs. */
   void heal(LogExport source, Instant now, Instant keptSince) {
     BackupCatalog catalog = uploader.catalog();
-    List<BackupCheckpoint> all = catalog.checkpoints();
-    if (all.isEmpty()) {
+    if (catalog.checkpoints().isEmpty()) {
       return;
     }
     if (Duration.between(fullPassAt, now).abs().compareTo(FULL_PASS_INTERVAL) >= 0) {
       checkedUpTo = Instant.MIN;
       fullPassAt = now;
     }
-    List<BackupCheckpoint> kept =
-        all.subList(BackupCheckpoint.firstNeeded(all, keptSince), all.size());
+    List<BackupCheckpoint> kept = catalog.neededSince(keptSince);
     // First, because the time of its newest object must precede the other listings.
     Map<String, ObjectStore.Metadata> logObjects = listLog(catalog);
     boolean isLogIntact = healLog(catalog, kept, logObjects, source);
@@ -150,7 +148,7 @@ final class BackupHealer {
    * other}.
    */
   private void healManifests(List<BackupCheckpoint> kept, String directory, String other) {
-    Map<String, ObjectStore.Metadata> listed = objects.list(storeId + "/" + directory, "");
+    Map<String, ObjectStore.Metadata> listed = objects.list(storeId, directory);
     for (BackupCheckpoint checkpoint : kept) {
       String path = checkpoint.path(storeId, directory);
       ObjectStore.Metadata found = listed.get(nameOf(path));
@@ -165,13 +163,9 @@ final class BackupHealer {
   }
 
   private boolean isIntact(BackupCheckpoint checkpoint, String directory) {
-    try {
-      var _ = BackupManifest.read(objects, storeId, checkpoint, directory);
-      return true;
-    } catch (StoreException e) {
-      var _ = BackupErrors.damageOf(e);
-      return false;
-    }
+    return BackupErrors.unlessDamaged(
+            () -> BackupManifest.read(objects, storeId, checkpoint, directory))
+        .isPresent();
   }
 
   /**
@@ -188,8 +182,7 @@ final class BackupHealer {
     }
     damagedFiles.retainAll(
         files.stream().map(BackupManifest.File::sha256).collect(Collectors.toSet()));
-    Map<String, ObjectStore.Metadata> listed =
-        objects.list(storeId + "/" + BackupManifest.FILES, "");
+    Map<String, ObjectStore.Metadata> listed = objects.list(storeId, BackupManifest.FILES);
     for (BackupManifest.File file : files) {
       ObjectStore.Metadata found = listed.get(file.sha256());
       try {

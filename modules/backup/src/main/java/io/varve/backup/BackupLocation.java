@@ -187,7 +187,7 @@ public final class BackupLocation {
       return storeIds(objects)
           .filter(
               store ->
-                  objects.list(store + "/" + BackupCatalog.RESTORED, "").keySet().stream()
+                  objects.list(store, BackupCatalog.RESTORED).keySet().stream()
                       .anyMatch(marks::contains))
           .filter(store -> !BackupCheckpoint.listComplete(objects, store).isEmpty())
           .toList();

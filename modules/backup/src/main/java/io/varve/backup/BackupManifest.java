@@ -119,12 +119,9 @@ record BackupManifest(
       return read(objects, storeId, checkpoint, BackupCheckpoint.COMPLETE);
     } catch (StoreException first) {
       var _ = BackupErrors.damageOf(first);
-      try {
-        return read(objects, storeId, checkpoint, BackupCheckpoint.COPIES);
-      } catch (StoreException second) {
-        var _ = BackupErrors.damageOf(second);
-        throw first;
-      }
+      return BackupErrors.unlessDamaged(
+              () -> read(objects, storeId, checkpoint, BackupCheckpoint.COPIES))
+          .orElseThrow(() -> first);
     }
   }
 

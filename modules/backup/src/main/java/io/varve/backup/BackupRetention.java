@@ -30,8 +30,7 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
     }
     // In this order: an upload announces its files before it stores or reuses one, and withdraws
     // that only after its manifest is complete.
-    Set<String> unused =
-        new TreeSet<>(objects.list(storeId + "/" + BackupManifest.FILES, "").keySet());
+    Set<String> unused = new TreeSet<>(objects.list(storeId, BackupManifest.FILES).keySet());
     List<BackupCheckpoint> uploads =
         BackupCheckpoint.list(objects, storeId, BackupCheckpoint.UPLOADING);
     BackupCatalog catalog = BackupCatalog.read(objects, storeId);
@@ -157,7 +156,7 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
     Map.of(BackupCatalog.GAPS, 2, BackupCatalog.LOSSES, 4)
         .forEach(
             (directory, numbers) ->
-                ObjectNames.parse(objects.list(storeId + "/" + directory, "").keySet(), numbers)
+                ObjectNames.parse(objects.list(storeId, directory).keySet(), numbers)
                     .filter(name -> name[1] < revision)
                     .forEach(
                         name ->

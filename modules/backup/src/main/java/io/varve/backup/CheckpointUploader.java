@@ -193,8 +193,7 @@ final class CheckpointUploader {
   /** Uploads the files that are missing or damaged in the backup. Returns their bytes. */
   private long uploadMissing(
       StoreId storeId, BackupManifest manifest, Path database, Set<String> damaged) {
-    Map<String, ObjectStore.Metadata> stored =
-        objects.list(storeId + "/" + BackupManifest.FILES, "");
+    Map<String, ObjectStore.Metadata> stored = objects.list(storeId, BackupManifest.FILES);
     String key = objects.encryption().primaryKey();
     keys.keySet().retainAll(stored.keySet());
     Map<String, BackupManifest.File> missing = new LinkedHashMap<>();

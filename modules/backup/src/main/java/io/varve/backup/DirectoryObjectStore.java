@@ -78,16 +78,7 @@ final class DirectoryObjectStore implements ObjectStore {
   }
 
   @Override
-  public void create(String path, Content content) {
-    store(path, content, false);
-  }
-
-  @Override
-  public void replace(String path, Content content) {
-    store(path, content, true);
-  }
-
-  private void store(String path, Content content, boolean replaces) {
+  public void store(String path, Content content, boolean replaces) {
     Path target = root.resolve(path);
     Path directory = Objects.requireNonNull(target.getParent());
     try {

@@ -36,13 +36,8 @@ record EncryptedObjectStore(ObjectStore stored, BackupEncryption encryption)
   }
 
   @Override
-  public void create(String path, Content content) {
-    stored.create(path, encrypted(path, content));
-  }
-
-  @Override
-  public void replace(String path, Content content) {
-    stored.replace(path, encrypted(path, content));
+  public void store(String path, Content content, boolean replaces) {
+    stored.store(path, encrypted(path, content), replaces);
   }
 
   private Content encrypted(String path, Content content) {
@@ -79,11 +74,7 @@ record EncryptedObjectStore(ObjectStore stored, BackupEncryption encryption)
         throw cannotEncrypt(e);
       }
     }
-    if (replaces) {
-      stored.replace(path, sent);
-    } else {
-      stored.create(path, sent);
-    }
+    stored.store(path, sent, replaces);
   }
 
   private void encrypt(String path, Content content, OutputStream target) throws IOException {
@@ -108,12 +99,11 @@ record EncryptedObjectStore(ObjectStore stored, BackupEncryption encryption)
    * missing or damaged.
    */
   @Nullable String keyOf(String path) {
-    try {
-      return stored.read(path, content -> encryption.keyOf(content, describe(path), path::equals));
-    } catch (StoreException e) {
-      var _ = BackupErrors.damageOf(e);
-      return null;
-    }
+    return BackupErrors.unlessDamaged(
+            () ->
+                stored.read(
+                    path, content -> encryption.keyOf(content, describe(path), path::equals)))
+        .orElse(null);
   }
 
   /** Whether a listed object has the size with which {@code file} would be stored now. */

@@ -27,7 +27,7 @@ record ErasedMarks(ObjectStore objects, StoreId storeId) {
   }
 
   private LongStream revisions() {
-    return ObjectNames.parse(objects.list(storeId + "/" + DIRECTORY, "").keySet(), 1)
+    return ObjectNames.parse(objects.list(storeId, DIRECTORY).keySet(), 1)
         .mapToLong(name -> name[0]);
   }
 

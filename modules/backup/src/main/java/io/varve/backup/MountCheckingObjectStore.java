@@ -132,16 +132,12 @@ final class MountCheckingObjectStore implements ObjectStore {
   }
 
   @Override
-  public void create(String path, Content content) {
+  public void store(String path, Content content, boolean replaces) {
     requireMounted();
-    objects.create(path, content);
-    markIfNew();
-  }
-
-  @Override
-  public void replace(String path, Content content) {
-    requireMounted();
-    objects.replace(path, content);
+    objects.store(path, content, replaces);
+    if (!replaces) {
+      markIfNew();
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.varve.backup;
 
+import io.varve.model.StoreId;
 import io.varve.model.io.Sha256;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -20,14 +21,26 @@ interface ObjectStore extends AutoCloseable {
   /** Lists the objects in {@code directory} whose names are above {@code after}. */
   SortedMap<String, Metadata> list(String directory, String after);
 
+  /** Lists all objects in one directory of a store. */
+  default SortedMap<String, Metadata> list(StoreId storeId, String directory) {
+    return list(storeId + "/" + directory, "");
+  }
+
   /**
    * Stores an object durably. An object that is already at {@code path} stays, except on a server
    * without conditional writes.
    */
-  void create(String path, Content content);
+  default void create(String path, Content content) {
+    store(path, content, false);
+  }
 
   /** Stores an object durably, in place of a damaged object. */
-  void replace(String path, Content content);
+  default void replace(String path, Content content) {
+    store(path, content, true);
+  }
+
+  /** Implements {@link #replace} if {@code replaces} is set, and otherwise {@link #create}. */
+  void store(String path, Content content, boolean replaces);
 
   /**
    * Passes an object to {@code reader}, again from its start if the transfer fails. Throws {@code

@@ -28,15 +28,16 @@ public sealed interface RestoreTarget {
   }
 
   /** Whether the state at this target includes a record or checkpoint of this revision and time. */
-  boolean includes(long revision, long timeMs);
+  default boolean includes(long revision, long timeMs) {
+    return switch (this) {
+      case Newest _ -> true;
+      case AtRevision at -> revision <= at.revision();
+      case AtTime at -> timeMs <= at.timeMs();
+    };
+  }
 
   /** The newest moment that can be restored. */
   record Newest() implements RestoreTarget {
-    @Override
-    public boolean includes(long revision, long timeMs) {
-      return true;
-    }
-
     @Override
     public String toString() {
       return "the newest moment";
@@ -46,11 +47,6 @@ public sealed interface RestoreTarget {
   /** The state after the record of a revision. */
   record AtRevision(long revision) implements RestoreTarget {
     @Override
-    public boolean includes(long other, long timeMs) {
-      return other <= revision;
-    }
-
-    @Override
     public String toString() {
       return "revision " + revision;
     }
@@ -58,11 +54,6 @@ public sealed interface RestoreTarget {
 
   /** The state after the last record at or before a time, in ms since 1970. */
   record AtTime(long timeMs) implements RestoreTarget {
-    @Override
-    public boolean includes(long revision, long otherMs) {
-      return otherMs <= timeMs;
-    }
-
     @Override
     public String toString() {
       return Instant.ofEpochMilli(timeMs).toString();

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.apache.commons.io.IOUtils;
 import org.apache.commons.lang3.exception.ExceptionUtils;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -191,13 +192,11 @@ final class S3ObjectStore implements ObjectStore {
   }
 
   @Override
-  public void create(String path, Content content) {
-    accepted = call(() -> putWithFallback(path, content, true));
-  }
-
-  @Override
-  public void replace(String path, Content content) {
-    var _ = call(() -> putWithFallback(path, content, false));
+  public void store(String path, Content content, boolean replaces) {
+    PutHeaders used = call(() -> putWithFallback(path, content, !replaces));
+    if (!replaces) {
+      accepted = used;
+    }
   }
 
   /**
@@ -274,13 +273,7 @@ final class S3ObjectStore implements ObjectStore {
 
     @Override
     public void close() {
-      for (InputStream stream : opened) {
-        try {
-          stream.close();
-        } catch (IOException _) {
-          // It was only read.
-        }
-      }
+      opened.forEach(IOUtils::closeQuietly); // they were only read
     }
   }
 

@@ -237,17 +237,13 @@ final class BackupFixture implements AutoCloseable {
     }
 
     @Override
-    public void create(String path, Content content) {
-      onCall.accept("create", path);
-      files.create(path, content);
-      created.add(path);
-      onCall.accept("created", path);
-    }
-
-    @Override
-    public void replace(String path, Content content) {
-      onCall.accept("replace", path);
-      files.replace(path, content);
+    public void store(String path, Content content, boolean replaces) {
+      onCall.accept(replaces ? "replace" : "create", path);
+      files.store(path, content, replaces);
+      if (!replaces) {
+        created.add(path);
+        onCall.accept("created", path);
+      }
     }
 
     @Override

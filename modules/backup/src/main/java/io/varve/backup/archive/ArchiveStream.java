@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.apache.commons.io.output.ProxyOutputStream;
 
 /** An archive that is restored while it arrives. It can be read once, by one thread. */
 public final class ArchiveStream implements RestoreSource {
@@ -85,40 +86,25 @@ public final class ArchiveStream implements RestoreSource {
    * A new file. A failure to write the file is thrown as {@code STORAGE_IO}, which distinguishes
    * that failure from a failure of the stream.
    */
-  private static final class DatabaseFile extends OutputStream {
+  private static final class DatabaseFile extends ProxyOutputStream {
     private final Path path;
-    private final OutputStream file;
 
     DatabaseFile(Path path) {
+      super(create(path));
       this.path = path;
+    }
+
+    private static OutputStream create(Path path) {
       try {
-        this.file = Files.newOutputStream(path, StandardOpenOption.CREATE_NEW);
+        return Files.newOutputStream(path, StandardOpenOption.CREATE_NEW);
       } catch (IOException e) {
         throw failed(path, e);
       }
     }
 
     @Override
-    public void write(int value) {
-      write(new byte[] {(byte) value}, 0, 1);
-    }
-
-    @Override
-    public void write(byte[] source, int offset, int length) {
-      try {
-        file.write(source, offset, length);
-      } catch (IOException e) {
-        throw failed(path, e);
-      }
-    }
-
-    @Override
-    public void close() {
-      try {
-        file.close();
-      } catch (IOException e) {
-        throw failed(path, e);
-      }
+    protected void handleIOException(IOException e) {
+      throw failed(path, e);
     }
 
     private static StoreException failed(Path path, IOException e) {

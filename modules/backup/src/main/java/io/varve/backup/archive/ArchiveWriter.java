@@ -3,7 +3,6 @@ package io.varve.backup.archive;
 import io.varve.backup.encryption.BackupEncryption;
 import io.varve.checkpoint.TemporaryCheckpoint;
 import io.varve.model.StoreErrors;
-import io.varve.model.api.StoreException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -14,6 +13,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import org.apache.commons.io.function.IOFunction;
 import org.apache.commons.io.output.CloseShieldOutputStream;
 
 /** Writes a checkpoint as a tar file, with a buffer of a fixed size. For one thread. */
@@ -36,7 +36,9 @@ public final class ArchiveWriter {
     long createdAt = checkpoint.manifest().createdAt().getEpochSecond();
     checkpoint
         .files()
-        .forEach((path, file) -> entries.put(new TarHeader(path, size(file), createdAt), file));
+        .forEach(
+            (path, file) ->
+                entries.put(new TarHeader(path, read(file, Files::size), createdAt), file));
   }
 
   /** Returns the exact size of the archive. */
@@ -65,9 +67,9 @@ public final class ArchiveWriter {
     for (Map.Entry<TarHeader, Path> entry : entries.entrySet()) {
       TarHeader header = entry.getKey();
       out.write(header.format());
-      try (FileChannel file = open(entry.getValue())) {
+      try (FileChannel file = read(entry.getValue(), FileChannel::open)) {
         for (long position = 0; position < header.bytes(); position += buffer.position()) {
-          read(file, entry.getValue());
+          var _ = read(entry.getValue(), _ -> fill(file));
           out.write(buffer.array(), 0, buffer.position());
           written.accept(buffer.position());
         }
@@ -77,33 +79,20 @@ public final class ArchiveWriter {
     out.write(new byte[TarHeader.TRAILER_BYTES]);
   }
 
-  private static FileChannel open(Path file) {
-    try {
-      return FileChannel.open(file);
-    } catch (IOException e) {
-      throw unreadable(file, e);
+  private int fill(FileChannel channel) throws IOException {
+    int bytes = channel.read(buffer.clear());
+    if (bytes < 0) {
+      throw new EOFException("The file has become shorter.");
     }
+    return bytes;
   }
 
-  private void read(FileChannel channel, Path file) {
+  /** Accesses a file. Throws {@code STORAGE_IO}, unlike a failure of the target stream. */
+  private static <T> T read(Path file, IOFunction<Path, T> access) {
     try {
-      if (channel.read(buffer.clear()) < 0) {
-        throw new EOFException("The file has become shorter.");
-      }
+      return access.apply(file);
     } catch (IOException e) {
-      throw unreadable(file, e);
+      throw StoreErrors.io("read " + file, e.toString(), e);
     }
-  }
-
-  private static long size(Path file) {
-    try {
-      return Files.size(file);
-    } catch (IOException e) {
-      throw unreadable(file, e);
-    }
-  }
-
-  private static StoreException unreadable(Path file, IOException e) {
-    return StoreErrors.io("read " + file, e.toString(), e);
   }
 }
