@@ -45,7 +45,6 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -233,9 +232,7 @@ public final class ClusterNode implements AutoCloseable {
 
   /** Whether this node has won an election, and is about to take writes. */
   public boolean isAboutToLead() {
-    RaftServer.Division division = running().node().division();
-    return division != null
-        && division.getInfo().isLeader()
+    return running().node().hasLeaderRole()
         && !isLeader()
         && !state().isOutOfService()
         && !isForming();
@@ -249,8 +246,7 @@ public final class ClusterNode implements AutoCloseable {
   /** Whether this node adds the initial members of a new cluster, which takes no writes yet. */
   public boolean isFormingCluster() {
     NodeParts now = running;
-    RaftServer.Division division = now == null ? null : now.node().division();
-    return division != null && division.getInfo().isLeader() && isForming();
+    return now != null && now.node().hasLeaderRole() && isForming();
   }
 
   /**

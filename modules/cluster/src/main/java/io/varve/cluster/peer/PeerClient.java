@@ -189,7 +189,8 @@ public final class PeerClient {
     try {
       response = call(named, PeerMethod.HANDSHAKE, request, timeout);
     } catch (IOException e) {
-      throw PeerMethod.isUnknownTo(e) && knowsOnlyOldHandshake(channel) ? VersionCheck.tooOld() : e;
+      boolean isUnknown = Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED;
+      throw isUnknown && knowsOnlyOldHandshake(channel) ? VersionCheck.tooOld() : e;
     }
     VersionCheck.require(response.getStoreFormat(), storeFormat.getAsInt());
     return HandshakeCodec.decode(response, askedMs, clock.millis());

@@ -206,20 +206,16 @@ public final class PeerConnection implements AutoCloseable {
     return forwarding;
   }
 
-  private synchronized ManagedChannel callsChannel() {
-    if (calls == null) {
-      calls = peerClient.channelTo(member);
-      lastSuccessNanos = System.nanoTime();
-    }
-    return calls;
-  }
-
   private synchronized @Nullable PeerStream stream() {
     if (isClosed) {
       return null;
     }
+    if (calls == null) {
+      calls = peerClient.channelTo(member);
+      lastSuccessNanos = System.nanoTime();
+    }
     if (stream == null || !stream.isOpen()) {
-      stream = new PeerStream(callsChannel(), id);
+      stream = new PeerStream(calls, id);
     }
     return stream;
   }

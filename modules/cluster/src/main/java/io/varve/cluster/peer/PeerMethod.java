@@ -70,11 +70,6 @@ public record PeerMethod<Q, R>(MethodDescriptor<Q, R> descriptor) {
     return List.of(ServerMethodDefinition.create(descriptor, handler));
   }
 
-  /** Whether a call has failed because the other node does not know its method. */
-  static boolean isUnknownTo(Throwable failure) {
-    return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
-  }
-
   private record Codec<T extends MessageLite>(Parser<T> parser)
       implements MethodDescriptor.Marshaller<T> {
     @Override

@@ -309,9 +309,16 @@ public final class LocalRaftServer implements AutoCloseable {
     return division == null ? List.of() : division.getRaftConf().getCurrentPeers();
   }
 
-  /** Whether this node is among the members that it knows. */
-  public boolean isMember() {
-    return members().stream().anyMatch(member -> member.getId().equals(id()));
+  /** Whether Ratis has made this node the leader. Its store may not take writes yet. */
+  public boolean hasLeaderRole() {
+    RaftServer.Division division = division();
+    return division != null && division.getInfo().isLeader();
+  }
+
+  /** The leader that Ratis knows; null if there is none. */
+  public @Nullable RaftPeerId leaderId() {
+    RaftServer.Division division = division();
+    return division == null ? null : division.getInfo().getLeaderId();
   }
 
   /** The current term; {@link PeerStream#NONE} if this node has no cluster. */
@@ -325,9 +332,8 @@ public final class LocalRaftServer implements AutoCloseable {
    * or {@link PeerStream#NONE} if this node does not follow that leader.
    */
   public long campaign(long term) {
-    RaftServer.Division division = division();
-    RaftPeerId leader = division == null ? null : division.getInfo().getLeaderId();
-    if (division == null || leader == null) {
+    RaftPeerId leader = leaderId();
+    if (leader == null) {
       return PeerStream.NONE;
     }
     // The message of a transfer. It names the term, and a log that its followers are not behind.
@@ -437,14 +443,9 @@ public final class LocalRaftServer implements AutoCloseable {
 
   /** Removes the Raft group of this node, with its log. */
   public void removeRaftGroup() {
-    requireSuccess(
+    manageGroup(
         "remove the Raft group of this node",
-        () ->
-            server
-                .ratis()
-                .groupManagement(
-                    GroupManagementRequest.newRemove(
-                        clientId, id, nextCallId(), groupId, true, false)));
+        GroupManagementRequest.newRemove(clientId, id, nextCallId(), groupId, true, false));
   }
 
   /** Waits to be made a member of the cluster. */
@@ -456,13 +457,13 @@ public final class LocalRaftServer implements AutoCloseable {
   }
 
   private void addRaftGroup(RaftGroup members) {
-    requireSuccess(
+    manageGroup(
         "create the Raft group on this node",
-        () ->
-            server
-                .ratis()
-                .groupManagement(
-                    GroupManagementRequest.newAdd(clientId, id, nextCallId(), members)));
+        GroupManagementRequest.newAdd(clientId, id, nextCallId(), members));
+  }
+
+  private void manageGroup(String operation, GroupManagementRequest request) {
+    requireSuccess(operation, () -> server.ratis().groupManagement(request));
   }
 
   /**

@@ -35,15 +35,11 @@ public final class QuorumCounter {
     boolean isPossible;
     synchronized (this) {
       var _ = agrees ? agreed.add(voter) : possible.remove(voter);
-      isReached = isQuorum(agreed);
-      isPossible = isQuorum(possible);
+      isReached = quorum.isReached(agreed::contains);
+      isPossible = quorum.isReached(possible::contains);
     }
     if (isReached || !isPossible) {
       result.complete(isReached);
     }
-  }
-
-  private boolean isQuorum(Set<String> voters) {
-    return quorum.isReached(voters::contains);
   }
 }

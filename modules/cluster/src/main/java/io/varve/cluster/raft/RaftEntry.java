@@ -5,6 +5,7 @@ import io.varve.log.codec.RecordListCodec;
 import io.varve.model.StoreErrors;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
@@ -53,6 +54,16 @@ public record RaftEntry(long term, List<LogRecord> records) {
    */
   public static boolean hasRecords(ByteString entry) {
     return !entry.isEmpty() && entry.byteAt(0) != 0 && formatIn(entry) == 0;
+  }
+
+  /** Returns the records of a logged entry; none if it has another kind or is ignored. */
+  public static List<LogRecord> recordsOf(LogEntryProto logged) {
+    ByteString content = logged.getStateMachineLogEntry().getLogData();
+    if (!hasRecords(content)) {
+      return List.of();
+    }
+    RaftEntry entry = decode(content.asReadOnlyByteBuffer());
+    return entry.term == logged.getTerm() ? entry.records : List.of();
   }
 
   /** Returns the bytes of this entry. */

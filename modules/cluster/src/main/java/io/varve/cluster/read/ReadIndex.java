@@ -86,12 +86,8 @@ public final class ReadIndex {
   }
 
   private CompletableFuture<Long> askLeader() {
-    RaftServer.Division division = node.division();
-    RaftPeerId leader = division == null ? null : division.getInfo().getLeaderId();
-    if (leader == null) {
-      return UNKNOWN;
-    }
-    return peers.call(leader, PeerCall.READ_INDEX, node.term());
+    RaftPeerId leader = node.leaderId();
+    return leader == null ? UNKNOWN : peers.call(leader, PeerCall.READ_INDEX, node.term());
   }
 
   /** Completes with the term of this node if a majority is still in that term. */

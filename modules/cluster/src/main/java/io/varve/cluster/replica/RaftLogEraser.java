@@ -8,6 +8,7 @@ import io.varve.cluster.raft.RaftEntry;
 import io.varve.cluster.raft.RaftOptions;
 import io.varve.cluster.raft.RaftSampler;
 import io.varve.cluster.raft.RaftSegment;
+import io.varve.log.LogRecord;
 import io.varve.model.StoreErrors;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,7 +25,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
  * Removes the entries before an erasure from the Raft log of this node, and exchanges the progress
@@ -129,7 +129,7 @@ public final class RaftLogEraser {
     paddedTo = revision; // each later term closes the segment by itself
     // Ratis also keeps asking for a snapshot on behalf of a member that is down.
     if (!hasFollowerBelow(entries.getStartIndex())) {
-      store.withdrawSnapshot();
+      store.snapshots().withdraw();
     }
     List<RaftSegment> segments = RaftSegment.list(division);
     if (segments.isEmpty() || beginsAfter(entries, segments.getFirst().firstIndex(), revision)) {
@@ -183,13 +183,9 @@ public final class RaftLogEraser {
       if (entry == null) {
         return false; // Ratis has purged or truncated its log meanwhile
       }
-      ByteString data = entry.getStateMachineLogEntry().getLogData();
-      if (RaftEntry.hasRecords(data)) {
-        RaftEntry decoded = RaftEntry.decode(data.asReadOnlyByteBuffer());
-        if (decoded.term()
-            == entry.getTerm()) { // the records of a void entry have no place in the order
-          return decoded.records().getFirst().revision() > revision;
-        }
+      List<LogRecord> records = RaftEntry.recordsOf(entry);
+      if (!records.isEmpty()) { // the records of a void entry have no place in the order
+        return records.getFirst().revision() > revision;
       }
     }
     return true;

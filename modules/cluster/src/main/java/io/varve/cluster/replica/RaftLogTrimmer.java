@@ -79,7 +79,8 @@ public final class RaftLogTrimmer {
                 each ->
                     each.getValue().matchIndex() >= excess
                         || absences.getOrDefault(each.getKey(), 0L) >= RUNS_UNTIL_DOWN)) {
-      store.withdrawSnapshot(); // Ratis keeps asking for one on behalf of a member that is down
+      // Ratis keeps asking for a snapshot on behalf of a member that is down.
+      store.snapshots().withdraw();
     }
     if (store.needsRaftLog()) {
       return;

@@ -186,11 +186,6 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
     return snapshots.hasFiles() || DurableFiles.hasFiles(quarantine.workDirectory());
   }
 
-  /** Deletes the snapshot for other nodes now, and not only after it has been idle for a while. */
-  public void withdrawSnapshot() {
-    snapshots.withdraw();
-  }
-
   /** Whether the Raft log must keep its entries, for a copy that is sent or awaited. */
   public boolean needsRaftLog() {
     return quarantine.retainsRaftLog() || snapshots.isSending();

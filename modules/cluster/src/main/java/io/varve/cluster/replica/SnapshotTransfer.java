@@ -213,8 +213,7 @@ final class SnapshotTransfer implements StateMachineStorage, SnapshotChunkListen
       if (outgoing == null || outgoing.isUsed()) {
         return outgoing != null;
       }
-      outgoing = null;
-      DurableFiles.deleteTree(directory);
+      withdraw();
       return false;
     } finally {
       changing.unlock();
@@ -231,10 +230,7 @@ final class SnapshotTransfer implements StateMachineStorage, SnapshotChunkListen
     return changing.isLocked();
   }
 
-  /**
-   * Deletes the snapshot that is being sent, if there is one, because its store is no longer
-   * trusted.
-   */
+  /** Deletes the snapshot that is being sent, if there is one, without waiting until it is idle. */
   void withdraw() {
     changing.lock();
     try {

@@ -37,7 +37,6 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -225,7 +224,7 @@ public final class ForceStandalone {
 
   private void catchUp(Replica replica) throws IOException {
     if (hasUsableRaftLog()) {
-      forEachEntry(entry -> apply(entry, replica));
+      forEachEntry(entry -> ReplicatedStore.apply(RaftEntry.recordsOf(entry), replica));
     }
     log.info(
         "The store leaves its cluster at revision {}. Its Raft log ends with index {} of term {}",
@@ -272,15 +271,5 @@ public final class ForceStandalone {
               + " although its data may be wrong, set varve.recovery.accept-data-loss=true.");
     }
     log.warn("This store leaves its cluster without a repair; its data may be wrong. {}", reason);
-  }
-
-  private static void apply(LogEntryProto entry, Replica replica) {
-    ByteString content = entry.getStateMachineLogEntry().getLogData();
-    if (RaftEntry.hasRecords(content)) {
-      RaftEntry decoded = RaftEntry.decode(content.asReadOnlyByteBuffer());
-      if (decoded.term() == entry.getTerm()) {
-        ReplicatedStore.apply(decoded.records(), replica);
-      }
-    }
   }
 }
