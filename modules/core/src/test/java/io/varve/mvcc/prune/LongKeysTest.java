@@ -19,6 +19,7 @@ import io.varve.mvcc.index.FirstKeys;
 import io.varve.mvcc.index.IndexReader;
 import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.read.SnapshotRegistry;
+import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.mvcc.table.MetaRow;
@@ -30,7 +31,6 @@ import io.varve.storage.SortedRowWriter;
 import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
-import io.varve.storage.StorageRow;
 import io.varve.storage.StorageService;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,9 +54,9 @@ final class LongKeysTest {
   private final StorageService storage =
       new ForwardingStorageService(InMemoryStorageService.create()) {
         @Override
-        public @Nullable StorageRow first(ColumnFamily family, byte[] from, byte[] to) {
-          lookups++;
-          return super.first(family, from, to);
+        public byte @Nullable [] get(ColumnFamily family, byte[] key) {
+          lookups += family == ColumnFamily.CURRENT && CurrentRow.userKey(key) != null ? 1 : 0;
+          return super.get(family, key);
         }
 
         @Override
