@@ -150,8 +150,9 @@ final class ReleasedDatabasesTest {
               .resolve("db")
               .resolve(
                   engine.files().stream()
-                      .filter(file -> file.rows() != null)
-                      .filter(file -> file.rows().family() == ColumnFamily.VERSIONS)
+                      .filter(
+                          file ->
+                              file.rows() != null && file.rows().family() == ColumnFamily.VERSIONS)
                       .max(Comparator.comparingLong(StorageFile::bytes))
                       .orElseThrow()
                       .name());

@@ -44,9 +44,6 @@ final class ClusterController {
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.:\\[\\]-]{1,260}");
 
-  private static final String DIGEST =
-      "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
-
   /** This node, or null if the store is not in a cluster. */
   private final @Nullable ClusterNode member;
 
@@ -275,7 +272,8 @@ final class ClusterController {
           DigestComparison.Verdict verdict,
       @Doc("The number of keys; omitted without a digest.") @Doc.Example("4200")
           @Nullable Long keys,
-      @Doc("The SHA-256 digest of the node, if it has one.") @Doc.Example(DIGEST)
+      @Doc("The SHA-256 digest of the node, if it has one.")
+          @Doc.Example("e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855")
           @Nullable String digest,
       @Doc("The reason why the node has no digest.") @Doc.Example("The node cannot be reached.")
           @Nullable String problem) {

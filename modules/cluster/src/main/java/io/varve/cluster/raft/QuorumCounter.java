@@ -35,11 +35,15 @@ public final class QuorumCounter {
     boolean isPossible;
     synchronized (this) {
       var _ = agrees ? agreed.add(voter) : possible.remove(voter);
-      isReached = quorum.isReached(agreed::contains);
-      isPossible = quorum.isReached(possible::contains);
+      isReached = isQuorum(agreed);
+      isPossible = isQuorum(possible);
     }
     if (isReached || !isPossible) {
       result.complete(isReached);
     }
+  }
+
+  private boolean isQuorum(Set<String> voters) {
+    return quorum.isReached(voters::contains);
   }
 }
