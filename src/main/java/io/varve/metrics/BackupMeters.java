@@ -9,18 +9,10 @@ import io.varve.backup.ContinuousBackup;
 import java.time.Duration;
 import java.util.Map;
 
-/** Meters of the continuous backup. */
-public final class BackupMeters implements MeterBinder {
-  private final ContinuousBackup backup;
-  private final Duration logInterval;
-  private final Duration checkpointInterval;
-
-  /** Creates the meters. The intervals are exported so that alerts can follow the settings. */
-  public BackupMeters(ContinuousBackup backup, Duration logInterval, Duration checkpointInterval) {
-    this.backup = backup;
-    this.logInterval = logInterval;
-    this.checkpointInterval = checkpointInterval;
-  }
+/** Meters of the continuous backup. They include its intervals, so alerts follow the settings. */
+public record BackupMeters(
+    ContinuousBackup backup, Duration logInterval, Duration checkpointInterval)
+    implements MeterBinder {
 
   @Override
   public void bindTo(MeterRegistry registry) {

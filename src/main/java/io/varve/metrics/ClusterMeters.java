@@ -12,14 +12,8 @@ import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 
 /** Meters of the cluster of this node, as far as the node knows its state. */
-public final class ClusterMeters implements MeterBinder {
+public record ClusterMeters(ClusterNode node) implements MeterBinder {
   private static final double MS_PER_SECOND = 1000;
-
-  private final ClusterNode node;
-
-  public ClusterMeters(ClusterNode node) {
-    this.node = node;
-  }
 
   @Override
   public void bindTo(MeterRegistry registry) {

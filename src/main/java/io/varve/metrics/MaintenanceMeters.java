@@ -17,22 +17,11 @@ import java.util.function.ToLongFunction;
  * Meters of the data that flushes have written and prunes have removed, and of the existing and the
  * corrupt checkpoints.
  */
-public final class MaintenanceMeters implements MeterBinder {
+public record MaintenanceMeters(
+    FlushJob flush, PruneJob prune, CheckpointService checkpoints, CachedStoreStats readings)
+    implements MeterBinder {
   private static final String BYTES = "bytes";
   private static final double MS_PER_SECOND = 1000;
-
-  private final FlushJob flush;
-  private final PruneJob prune;
-  private final CheckpointService checkpoints;
-  private final CachedStoreStats readings;
-
-  public MaintenanceMeters(
-      FlushJob flush, PruneJob prune, CheckpointService checkpoints, CachedStoreStats readings) {
-    this.flush = flush;
-    this.prune = prune;
-    this.checkpoints = checkpoints;
-    this.readings = readings;
-  }
 
   @Override
   public void bindTo(MeterRegistry registry) {

@@ -15,18 +15,12 @@ import java.util.function.ToLongFunction;
 /**
  * Meters of all mirrors of this store together; {@code GET /v1/admin/mirrors} reports each of them.
  */
-public final class MirrorMeters implements MeterBinder {
+public record MirrorMeters(MirrorRegistry mirrors) implements MeterBinder {
   private static final double MS_PER_SECOND = 1000;
 
   /** The states that last until an operator resumes the mirror. */
   private static final Set<MirrorState> SUSPENDED =
       EnumSet.of(MirrorState.PAUSED, MirrorState.BLOCKED);
-
-  private final MirrorRegistry mirrors;
-
-  public MirrorMeters(MirrorRegistry mirrors) {
-    this.mirrors = mirrors;
-  }
 
   @Override
   public void bindTo(MeterRegistry registry) {

@@ -18,27 +18,19 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Meters of revisions, of pending work, and of the readers that retain old versions. */
-public final class RevisionMeters implements MeterBinder {
+/**
+ * Meters of revisions, of pending work, and of the readers that retain old versions.
+ *
+ * @param status returns the last known status of the store in use
+ */
+public record RevisionMeters(
+    StoreManager sessions,
+    Supplier<@Nullable StoreStatus> status,
+    CachedStoreStats readings,
+    StoreClock clock)
+    implements MeterBinder {
   private static final double NANOS_PER_SECOND = 1e9;
   private static final double MS_PER_SECOND = 1e3;
-
-  private final StoreManager sessions;
-  private final Supplier<@Nullable StoreStatus> status;
-  private final CachedStoreStats readings;
-  private final StoreClock clock;
-
-  /** Meters of the store in use; {@code status} returns its last known status. */
-  public RevisionMeters(
-      StoreManager sessions,
-      Supplier<@Nullable StoreStatus> status,
-      CachedStoreStats readings,
-      StoreClock clock) {
-    this.sessions = sessions;
-    this.status = status;
-    this.readings = readings;
-    this.clock = clock;
-  }
 
   @Override
   public void bindTo(MeterRegistry registry) {

@@ -7,13 +7,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.jobs.ScrubJob;
 
 /** Meters of the progress and the findings of the scrub. */
-public final class ScrubMeters implements MeterBinder {
-
-  private final ScrubJob scrub;
-
-  public ScrubMeters(ScrubJob scrub) {
-    this.scrub = scrub;
-  }
+public record ScrubMeters(ScrubJob scrub) implements MeterBinder {
 
   @Override
   public void bindTo(MeterRegistry registry) {

@@ -17,18 +17,10 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 
 /** Meters of the state of the store, of alarms that delay or refuse writes, and of disk space. */
-public final class StoreMeters implements MeterBinder {
+public record StoreMeters(StoreManager sessions, WriteMonitor monitor) implements MeterBinder {
   private static final Set<Alarm> ALARMS = EnumSet.complementOf(EnumSet.of(Alarm.NONE));
   private static final int STOPPED = 2;
   private static final double NANOS_PER_SECOND = 1e9;
-
-  private final StoreManager sessions;
-  private final WriteMonitor monitor;
-
-  public StoreMeters(StoreManager sessions, WriteMonitor monitor) {
-    this.sessions = sessions;
-    this.monitor = monitor;
-  }
 
   @Override
   public void bindTo(MeterRegistry registry) {

@@ -36,32 +36,14 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Requires(Requires.Permission.ADMINISTER)
 @Tag(name = "Admin")
-final class BackupsController {
+record BackupsController(
+    @Nullable ContinuousBackup backup,
+    CheckpointService checkpoints,
+    CheckpointEngine engine,
+    StoreManager stores,
+    InstantSource clock,
+    RestoreGuard replacement) {
   private static final String PATH = "/v1/admin/backups";
-
-  private final @Nullable ContinuousBackup backup;
-  private final CheckpointService checkpoints;
-  private final CheckpointEngine engine;
-  private final StoreManager stores;
-
-  private final InstantSource clock;
-  private final RestoreGuard replacement;
-
-  BackupsController(
-      @Nullable ContinuousBackup backup,
-      CheckpointService checkpoints,
-      CheckpointEngine engine,
-      StoreManager stores,
-      InstantSource clock,
-      RestoreGuard replacement) {
-    this.backup = backup;
-    this.checkpoints = checkpoints;
-    this.engine = engine;
-    this.stores = stores;
-
-    this.clock = clock;
-    this.replacement = replacement;
-  }
 
   @Operation(
       summary = "List the continuous backup",

@@ -37,29 +37,13 @@ import org.springframework.web.bind.annotation.RestController;
 @ServedBy(ServedBy.Node.LOCAL)
 @Requires(Requires.Permission.ADMINISTER)
 @Tag(name = "Admin")
-final class CheckpointsController {
+record CheckpointsController(
+    CheckpointService checkpoints,
+    CheckpointJob job,
+    JobRunner<CheckpointManifest> runner,
+    WorkPools pools,
+    RestoreGuard replacement) {
   private static final String PATH = "/v1/admin/checkpoints";
-
-  private final CheckpointService checkpoints;
-  private final CheckpointJob job;
-  private final JobRunner<CheckpointManifest> runner;
-
-  private final WorkPools pools;
-  private final RestoreGuard replacement;
-
-  CheckpointsController(
-      CheckpointService checkpoints,
-      CheckpointJob job,
-      JobRunner<CheckpointManifest> runner,
-      WorkPools pools,
-      RestoreGuard replacement) {
-    this.replacement = replacement;
-
-    this.pools = pools;
-    this.checkpoints = checkpoints;
-    this.job = job;
-    this.runner = runner;
-  }
 
   @Operation(summary = "List the checkpoints")
   @ApiResult("The checkpoints.")

@@ -40,14 +40,8 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Requires(Requires.Permission.OPERATE)
 @Tag(name = "Admin")
-final class HoldsController {
+record HoldsController(StoreManager stores) {
   private static final String PATH = "/v1/admin/holds";
-
-  private final StoreManager stores;
-
-  HoldsController(StoreManager stores) {
-    this.stores = stores;
-  }
 
   private RevisionHolds holds() {
     return stores.store().holds();

@@ -21,14 +21,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Requires(Requires.Permission.ADMINISTER)
 @Tag(name = "Admin")
-final class IdempotencyKeysController {
-  private final StoreManager stores;
-  private final WorkPools pools;
-
-  IdempotencyKeysController(StoreManager stores, WorkPools pools) {
-    this.stores = stores;
-    this.pools = pools;
-  }
+record IdempotencyKeysController(StoreManager stores, WorkPools pools) {
 
   @Schema(description = "Which idempotency keys the server forgets.")
   record DropRequest(

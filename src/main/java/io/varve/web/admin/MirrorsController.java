@@ -29,14 +29,8 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Requires(Requires.Permission.ADMINISTER)
 @Tag(name = "Admin")
-final class MirrorsController {
+record MirrorsController(MirrorRegistry mirrors) {
   static final String PATH = "/v1/admin/mirrors";
-
-  private final MirrorRegistry mirrors;
-
-  MirrorsController(MirrorRegistry mirrors) {
-    this.mirrors = mirrors;
-  }
 
   @Operation(summary = "List the mirrors")
   @ApiResult(

@@ -30,7 +30,13 @@ import org.springframework.stereotype.Component;
  * forced restore proceeds.
  */
 @Component
-final class RestoreGuard {
+record RestoreGuard(
+    StoreManager stores,
+    CheckpointService checkpoints,
+    WorkPools pools,
+    WriteMonitor monitor,
+    @Nullable ContinuousBackup backup,
+    ObjectProvider<LeaderRoutingFilter> clusterRouting) {
   private static final Logger log = LoggerFactory.getLogger(RestoreGuard.class);
 
   /** Below this many disk reserves, the store prunes history, even if the restore is refused. */
@@ -38,28 +44,6 @@ final class RestoreGuard {
 
   private static final String REPLACING =
       "The store is being replaced by a restore. Try again later.";
-
-  private final StoreManager stores;
-  private final CheckpointService checkpoints;
-  private final WorkPools pools;
-  private final WriteMonitor monitor;
-  private final @Nullable ContinuousBackup backup;
-  private final ObjectProvider<LeaderRoutingFilter> clusterRouting;
-
-  RestoreGuard(
-      StoreManager stores,
-      CheckpointService checkpoints,
-      WorkPools pools,
-      WriteMonitor monitor,
-      @Nullable ContinuousBackup backup,
-      ObjectProvider<LeaderRoutingFilter> clusterRouting) {
-    this.stores = stores;
-    this.checkpoints = checkpoints;
-    this.pools = pools;
-    this.monitor = monitor;
-    this.backup = backup;
-    this.clusterRouting = clusterRouting;
-  }
 
   /** Throws FORBIDDEN on a node of a cluster. */
   void requireStandalone() {

@@ -29,18 +29,8 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @ServedBy(ServedBy.Node.LOCAL)
 @Tag(name = "Admin")
-final class CallerController {
+record CallerController(AuditLog audit, AccessList access, AccessReloader reloader) {
   static final String PATH = "/v1/caller";
-
-  private final AuditLog audit;
-  private final AccessList access;
-  private final AccessReloader reloader;
-
-  CallerController(AuditLog audit, AccessList access, AccessReloader reloader) {
-    this.access = access;
-    this.reloader = reloader;
-    this.audit = audit;
-  }
 
   @Operation(summary = "Read the name and the rights of the caller")
   @ApiResponse(responseCode = "200", description = "The name and the rights of the caller.")

@@ -27,15 +27,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Locks and queues")
-final class JobsController {
-
-  private final TransactionOptions options;
-  private final WriteExecutor writes;
-
-  JobsController(TransactionOptions options, WriteExecutor writes) {
-    this.options = options;
-    this.writes = writes;
-  }
+record JobsController(TransactionOptions options, WriteExecutor writes) {
 
   @io.swagger.v3.oas.annotations.Operation(
       summary = "Add a job",

@@ -27,17 +27,9 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Locks and queues", description = "Fair locks with fencing tokens, and queues of jobs.")
-final class LocksController {
+record LocksController(MvccTransactionManager transactions, CoordinationCalls calls) {
 
   private static final int MAX_OWNER_CHARS = 1024;
-
-  private final MvccTransactionManager transactions;
-  private final CoordinationCalls calls;
-
-  LocksController(MvccTransactionManager transactions, CoordinationCalls calls) {
-    this.transactions = transactions;
-    this.calls = calls;
-  }
 
   @Operation(
       summary = "Acquire a lock",

@@ -39,19 +39,10 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Locks and queues")
-final class QueuesController {
+record QueuesController(
+    MvccTransactionManager transactions, CoordinationCalls calls, WebLimits limits) {
 
   private static final int MAX_CLAIMED_JOBS = 100;
-
-  private final MvccTransactionManager transactions;
-  private final CoordinationCalls calls;
-  private final WebLimits limits;
-
-  QueuesController(MvccTransactionManager transactions, CoordinationCalls calls, WebLimits limits) {
-    this.transactions = transactions;
-    this.calls = calls;
-    this.limits = limits;
-  }
 
   @Operation(
       summary = "Claim jobs",

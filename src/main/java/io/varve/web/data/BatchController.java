@@ -39,25 +39,12 @@ import tools.jackson.databind.annotation.JsonSerialize;
 @RestController
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Batch and bulk", description = "Many writes in one request.")
-final class BatchController {
-  private final TransactionOptions options;
-  private final WebLimits limits;
-  private final InstantSource clock;
-  private final WriteExecutor writes;
-  private final WorkPools pools;
-
-  BatchController(
-      TransactionOptions options,
-      WebLimits limits,
-      WriteExecutor writes,
-      WorkPools pools,
-      InstantSource clock) {
-    this.options = options;
-    this.limits = limits;
-    this.clock = clock;
-    this.writes = writes;
-    this.pools = pools;
-  }
+record BatchController(
+    TransactionOptions options,
+    WebLimits limits,
+    WriteExecutor writes,
+    WorkPools pools,
+    InstantSource clock) {
 
   @io.swagger.v3.oas.annotations.Operation(
       summary = "Write many keys",

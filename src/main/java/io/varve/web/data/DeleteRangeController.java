@@ -29,15 +29,7 @@ import tools.jackson.databind.annotation.JsonSerialize;
 @RestController
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Ranges and history", description = "Ranges of keys, and the versions of a key.")
-final class DeleteRangeController {
-
-  private final TransactionOptions options;
-  private final WriteExecutor writes;
-
-  DeleteRangeController(TransactionOptions options, WriteExecutor writes) {
-    this.options = options;
-    this.writes = writes;
-  }
+record DeleteRangeController(TransactionOptions options, WriteExecutor writes) {
 
   @io.swagger.v3.oas.annotations.Operation(
       summary = "Delete a range",

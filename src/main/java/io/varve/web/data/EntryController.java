@@ -37,13 +37,7 @@ import org.springframework.web.bind.annotation.RestController;
 // an Accept
 // that the list does not take.
 @RequestMapping(path = {"/v1/entries/{part}/**", "/v1/entries-b64/**", "/v1/entries-b64"})
-final class EntryController {
-
-  private final EntryResponseWriter responses;
-
-  EntryController(EntryResponseWriter responses) {
-    this.responses = responses;
-  }
+record EntryController(EntryResponseWriter responses) {
 
   @Operation(
       summary = "Read a key as an entry",

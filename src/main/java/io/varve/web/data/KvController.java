@@ -44,28 +44,14 @@ import tools.jackson.databind.annotation.JsonSerialize;
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Keys", description = "Single keys. Each call is a transaction of its own.")
 @RequestMapping(path = {"/v1/kv/**", "/v1/kv-b64/**", "/v1/kv", "/v1/kv-b64"})
-final class KvController {
+record KvController(
+    MvccTransactionManager transactions,
+    TransactionOptions options,
+    EntryResponseWriter responses,
+    ValueBodyReader values,
+    WriteExecutor writes) {
   private static final int OK = 200;
   private static final int CREATED = 201;
-
-  private final MvccTransactionManager transactions;
-  private final TransactionOptions options;
-  private final EntryResponseWriter responses;
-  private final ValueBodyReader values;
-  private final WriteExecutor writes;
-
-  KvController(
-      MvccTransactionManager transactions,
-      TransactionOptions options,
-      EntryResponseWriter responses,
-      ValueBodyReader values,
-      WriteExecutor writes) {
-    this.transactions = transactions;
-    this.options = options;
-    this.responses = responses;
-    this.values = values;
-    this.writes = writes;
-  }
 
   @Operation(summary = "Read a key")
   @ApiParams.ReadPoint

@@ -41,18 +41,8 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Ranges and history")
-final class TagsController {
+record TagsController(MvccTransactionManager transactions, Bulkheads bulkheads, WorkPools pools) {
   private static final String PATH = "/v1/tags";
-
-  private final MvccTransactionManager transactions;
-  private final Bulkheads bulkheads;
-  private final WorkPools pools;
-
-  TagsController(MvccTransactionManager transactions, Bulkheads bulkheads, WorkPools pools) {
-    this.transactions = transactions;
-    this.bulkheads = bulkheads;
-    this.pools = pools;
-  }
 
   @Operation(
       summary = "Tag a state",

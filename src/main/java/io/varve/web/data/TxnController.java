@@ -39,21 +39,9 @@ import tools.jackson.databind.annotation.JsonSerialize;
 @RestController
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Transactions")
-final class TxnController {
+record TxnController(
+    TransactionOptions options, WebLimits limits, WriteExecutor writes, InstantSource clock) {
   static final String PATH = "/v1/txn";
-
-  private final TransactionOptions options;
-  private final WebLimits limits;
-  private final InstantSource clock;
-  private final WriteExecutor writes;
-
-  TxnController(
-      TransactionOptions options, WebLimits limits, WriteExecutor writes, InstantSource clock) {
-    this.options = options;
-    this.limits = limits;
-    this.clock = clock;
-    this.writes = writes;
-  }
 
   @io.swagger.v3.oas.annotations.Operation(
       summary = "Run a transaction",

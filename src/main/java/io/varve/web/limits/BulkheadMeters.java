@@ -12,16 +12,8 @@ import org.springframework.stereotype.Component;
  * with its limit.
  */
 @Component
-final class BulkheadMeters implements MeterBinder {
-  private final Bulkheads bulkheads;
-  private final ByteBudget bytes;
-  private final WorkPools pools;
-
-  BulkheadMeters(Bulkheads bulkheads, ByteBudget bytes, WorkPools pools) {
-    this.bulkheads = bulkheads;
-    this.bytes = bytes;
-    this.pools = pools;
-  }
+record BulkheadMeters(Bulkheads bulkheads, ByteBudget bytes, WorkPools pools)
+    implements MeterBinder {
 
   @Override
   public void bindTo(MeterRegistry registry) {

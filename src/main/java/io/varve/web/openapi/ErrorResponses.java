@@ -27,7 +27,7 @@ import org.springframework.web.method.HandlerMethod;
 
 /** Gives every operation the responses that its {@link ApiErrors} name, one for each status. */
 @Component
-final class ErrorResponses implements OperationCustomizer {
+record ErrorResponses(ProblemCatalog problems) implements OperationCustomizer {
   static final String PROBLEM_JSON = "application/problem+json";
 
   private static final String PROBLEM = "#/components/schemas/Problem";
@@ -53,12 +53,6 @@ final class ErrorResponses implements OperationCustomizer {
   private static final Set<ErrorCode> JSON_BODY_ERRORS =
       Set.of(
           ErrorCode.REQUEST_TIMEOUT, ErrorCode.REQUEST_TOO_LARGE, ErrorCode.UNSUPPORTED_MEDIA_TYPE);
-
-  private final ProblemCatalog problems;
-
-  ErrorResponses(ProblemCatalog problems) {
-    this.problems = problems;
-  }
 
   @Override
   public Operation customize(Operation operation, HandlerMethod handler) {

@@ -12,14 +12,8 @@ import org.springframework.web.bind.annotation.RequestMapping;
 
 /** Responds to requests that failed outside of every controller, for instance in a filter. */
 @Controller
-final class ProblemErrorController implements ErrorController {
+record ProblemErrorController(ProblemWriter problems) implements ErrorController {
   private static final int NOT_FOUND = 404;
-
-  private final ProblemWriter problems;
-
-  ProblemErrorController(ProblemWriter problems) {
-    this.problems = problems;
-  }
 
   /** Writes the problem of the failed request. A client that calls this path itself gets a 404. */
   @RequestMapping("/error")

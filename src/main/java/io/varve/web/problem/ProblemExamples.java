@@ -35,7 +35,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Creates an example of each problem for the OpenAPI document, as the server would send it. */
 @Component
-final class ProblemExamples implements ProblemCatalog {
+record ProblemExamples(JsonMapper json) implements ProblemCatalog {
   private static final Key KEY = Key.wrap("users/42".getBytes(StandardCharsets.UTF_8));
   private static final Key PREFIX = Key.of("settings/");
   private static final MirroredRange RANGE = new MirroredRange("settings", PREFIX, PREFIX);
@@ -44,12 +44,6 @@ final class ProblemExamples implements ProblemCatalog {
   private static final String TRANSACTION_ID = "0b6d1c5e7f20a4d3863f2a9c01d4e5b6";
   private static final String CHECKPOINT_ID = "20261124T104500Z-r913";
   private static final String DIRECTORY = "/var/lib/varve";
-
-  private final JsonMapper json;
-
-  ProblemExamples(JsonMapper json) {
-    this.json = json;
-  }
 
   @Override
   public int status(ErrorCode code) {

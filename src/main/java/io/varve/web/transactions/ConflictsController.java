@@ -22,15 +22,9 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Transactions")
-final class ConflictsController {
+record ConflictsController(MvccTransactionManager transactions) {
   private static final int DEFAULT_KEYS = 10;
   private static final int MAX_KEYS = 256;
-
-  private final MvccTransactionManager transactions;
-
-  ConflictsController(MvccTransactionManager transactions) {
-    this.transactions = transactions;
-  }
 
   @Operation(
       summary = "List the keys with the most conflicts",

@@ -56,25 +56,12 @@ import org.springframework.web.bind.annotation.RestController;
       "/v1/transactions/{id}/kv",
       "/v1/transactions/{id}/kv-b64"
     })
-final class TransactionKeysController {
-  private final MvccTransactionManager transactions;
-  private final Bulkheads bulkheads;
-  private final RevisionHeaders headers;
-  private final EntryResponseWriter responses;
-  private final ValueBodyReader values;
-
-  TransactionKeysController(
-      MvccTransactionManager transactions,
-      Bulkheads bulkheads,
-      RevisionHeaders headers,
-      EntryResponseWriter responses,
-      ValueBodyReader values) {
-    this.transactions = transactions;
-    this.bulkheads = bulkheads;
-    this.headers = headers;
-    this.responses = responses;
-    this.values = values;
-  }
+record TransactionKeysController(
+    MvccTransactionManager transactions,
+    Bulkheads bulkheads,
+    RevisionHeaders headers,
+    EntryResponseWriter responses,
+    ValueBodyReader values) {
 
   @Operation(summary = "Read a key in a transaction")
   @ApiParams.TransactionId

@@ -38,28 +38,13 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Transactions")
-final class TransactionOperationsController {
-  private final MvccTransactionManager transactions;
-  private final Bulkheads bulkheads;
-  private final RevisionHeaders headers;
-  private final TransactionOperations operations;
-  private final EntryPageReader pages;
-  private final WorkPools pools;
-
-  TransactionOperationsController(
-      MvccTransactionManager transactions,
-      Bulkheads bulkheads,
-      RevisionHeaders headers,
-      TransactionOperations operations,
-      EntryPageReader pages,
-      WorkPools pools) {
-    this.transactions = transactions;
-    this.bulkheads = bulkheads;
-    this.headers = headers;
-    this.operations = operations;
-    this.pages = pages;
-    this.pools = pools;
-  }
+record TransactionOperationsController(
+    MvccTransactionManager transactions,
+    Bulkheads bulkheads,
+    RevisionHeaders headers,
+    TransactionOperations operations,
+    EntryPageReader pages,
+    WorkPools pools) {
 
   /** Reads a page at the snapshot, with the transaction's own writes as they are at that time. */
   @io.swagger.v3.oas.annotations.Operation(summary = "Read a range in a transaction")

@@ -55,29 +55,15 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(
     name = "Transactions",
     description = "Atomic operations on many keys, in one request or in several.")
-final class TransactionsController {
+record TransactionsController(
+    MvccTransactionManager transactions,
+    TransactionOptions options,
+    RevisionHeaders headers,
+    WriteExecutor writes,
+    TransactionOperations operations) {
   private static final String PATH = "/v1/transactions";
   private static final String SAVEPOINTS = PATH + "/{id}/savepoints";
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
-
-  private final MvccTransactionManager transactions;
-  private final TransactionOptions options;
-  private final RevisionHeaders headers;
-  private final WriteExecutor writes;
-  private final TransactionOperations operations;
-
-  TransactionsController(
-      MvccTransactionManager transactions,
-      TransactionOptions options,
-      RevisionHeaders headers,
-      WriteExecutor writes,
-      TransactionOperations operations) {
-    this.transactions = transactions;
-    this.options = options;
-    this.headers = headers;
-    this.writes = writes;
-    this.operations = operations;
-  }
 
   @Operation(
       summary = "Begin a transaction",

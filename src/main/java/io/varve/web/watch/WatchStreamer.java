@@ -35,7 +35,12 @@ import org.springframework.stereotype.Component;
 
 /** Runs the streams of watchers, each on the thread of its request. */
 @Component
-final class WatchStreamer {
+record WatchStreamer(
+    MvccTransactionManager transactions,
+    Bulkheads bulkheads,
+    WorkPools pools,
+    WatcherLimit watcherLimit,
+    WatchMeters meters) {
   /*
    * While a client reads slowly, its stream holds what it is being sent and nothing else: no permit,
    * no snapshot, no part of the log. The state that a watch may begin with is the exception: it is a
@@ -45,25 +50,6 @@ final class WatchStreamer {
 
   /** How often a waiting stream checks whether its client is still connected. */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-
-  private final MvccTransactionManager transactions;
-  private final Bulkheads bulkheads;
-  private final WorkPools pools;
-  private final WatcherLimit watcherLimit;
-  private final WatchMeters meters;
-
-  WatchStreamer(
-      MvccTransactionManager transactions,
-      Bulkheads bulkheads,
-      WorkPools pools,
-      WatcherLimit watcherLimit,
-      WatchMeters meters) {
-    this.transactions = transactions;
-    this.bulkheads = bulkheads;
-    this.pools = pools;
-    this.watcherLimit = watcherLimit;
-    this.meters = meters;
-  }
 
   /**
    * Sends the events of {@code watch} until the client disconnects, the server ends the stream, or

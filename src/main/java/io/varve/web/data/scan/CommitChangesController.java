@@ -41,25 +41,12 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Ranges and history")
-final class CommitChangesController {
-  private final MvccTransactionManager transactions;
-  private final WebLimits limits;
-  private final Bulkheads bulkheads;
-  private final WorkPools pools;
-  private final RevisionHeaders headers;
-
-  CommitChangesController(
-      MvccTransactionManager transactions,
-      WebLimits limits,
-      Bulkheads bulkheads,
-      WorkPools pools,
-      RevisionHeaders headers) {
-    this.transactions = transactions;
-    this.limits = limits;
-    this.bulkheads = bulkheads;
-    this.pools = pools;
-    this.headers = headers;
-  }
+record CommitChangesController(
+    MvccTransactionManager transactions,
+    WebLimits limits,
+    Bulkheads bulkheads,
+    WorkPools pools,
+    RevisionHeaders headers) {
 
   @Operation(
       summary = "Read the changes of a commit",

@@ -45,34 +45,16 @@ import org.springframework.web.bind.annotation.RestController;
 @ServedBy(ServedBy.Node.ANY_CURRENT)
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Ranges and history")
-final class DiffController {
+record DiffController(
+    MvccTransactionManager transactions,
+    WebLimits limits,
+    Bulkheads bulkheads,
+    WorkPools pools,
+    RevisionHeaders headers,
+    PageTokenCodec tokens,
+    EntryStreamWriter stream) {
   private static final String PATH = "/v1/diff";
   private static final String LIMIT = "limit";
-
-  private final MvccTransactionManager transactions;
-  private final WebLimits limits;
-  private final Bulkheads bulkheads;
-  private final WorkPools pools;
-  private final RevisionHeaders headers;
-  private final PageTokenCodec tokens;
-  private final EntryStreamWriter stream;
-
-  DiffController(
-      MvccTransactionManager transactions,
-      WebLimits limits,
-      Bulkheads bulkheads,
-      WorkPools pools,
-      RevisionHeaders headers,
-      PageTokenCodec tokens,
-      EntryStreamWriter stream) {
-    this.transactions = transactions;
-    this.limits = limits;
-    this.bulkheads = bulkheads;
-    this.pools = pools;
-    this.headers = headers;
-    this.tokens = tokens;
-    this.stream = stream;
-  }
 
   @Operation(
       operationId = "getDiff",

@@ -38,33 +38,17 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Ranges and history", description = "Ranges of keys, and the versions of a key.")
-final class EntriesController {
+record EntriesController(
+    MvccTransactionManager transactions,
+    Bulkheads bulkheads,
+    WorkPools work,
+    RevisionHeaders headers,
+    EntryPageReader pages,
+    EntryStreamWriter stream) {
   private static final String PATH = "/v1/entries";
 
   /** The number of keys that one task of a pool counts. Other scans run between the tasks. */
   private static final long STEP_KEYS = 50_000;
-
-  private final MvccTransactionManager transactions;
-  private final Bulkheads bulkheads;
-  private final WorkPools work;
-  private final RevisionHeaders headers;
-  private final EntryPageReader pages;
-  private final EntryStreamWriter stream;
-
-  EntriesController(
-      MvccTransactionManager transactions,
-      Bulkheads bulkheads,
-      WorkPools work,
-      RevisionHeaders headers,
-      EntryPageReader pages,
-      EntryStreamWriter stream) {
-    this.transactions = transactions;
-    this.bulkheads = bulkheads;
-    this.work = work;
-    this.headers = headers;
-    this.pages = pages;
-    this.stream = stream;
-  }
 
   @Operation(
       operationId = "getEntries",

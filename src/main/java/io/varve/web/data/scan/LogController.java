@@ -38,26 +38,14 @@ import org.springframework.web.bind.annotation.RestController;
 @ServedBy(ServedBy.Node.ANY_CURRENT)
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Ranges and history")
-final class LogController {
+record LogController(
+    MvccTransactionManager transactions,
+    Bulkheads bulkheads,
+    WorkPools pools,
+    RevisionHeaders headers) {
 
   private static final int DEFAULT_COMMITS = 20;
   private static final int MAX_COMMITS = 1_000;
-
-  private final MvccTransactionManager transactions;
-  private final Bulkheads bulkheads;
-  private final WorkPools pools;
-  private final RevisionHeaders headers;
-
-  LogController(
-      MvccTransactionManager transactions,
-      Bulkheads bulkheads,
-      WorkPools pools,
-      RevisionHeaders headers) {
-    this.transactions = transactions;
-    this.bulkheads = bulkheads;
-    this.pools = pools;
-    this.headers = headers;
-  }
 
   @Operation(
       summary = "List the commits of a range",

@@ -43,7 +43,12 @@ import org.springframework.web.bind.annotation.RestController;
 @ServedBy(ServedBy.Node.ANY_CURRENT)
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Ranges and history")
-final class TimelineController {
+record TimelineController(
+    MvccTransactionManager transactions,
+    Bulkheads bulkheads,
+    WorkPools pools,
+    RevisionHeaders headers,
+    InstantSource clock) {
   private static final int DEFAULT_BUCKETS = 60;
   private static final int MAX_BUCKETS = 1_000;
 
@@ -52,25 +57,6 @@ final class TimelineController {
 
   /** How far a client's clock may be ahead. A read by time has the same tolerance. */
   private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
-
-  private final MvccTransactionManager transactions;
-  private final Bulkheads bulkheads;
-  private final WorkPools pools;
-  private final RevisionHeaders headers;
-  private final InstantSource clock;
-
-  TimelineController(
-      MvccTransactionManager transactions,
-      Bulkheads bulkheads,
-      WorkPools pools,
-      RevisionHeaders headers,
-      InstantSource clock) {
-    this.transactions = transactions;
-    this.bulkheads = bulkheads;
-    this.pools = pools;
-    this.headers = headers;
-    this.clock = clock;
-  }
 
   @Operation(
       summary = "Count the commits of a range over time",

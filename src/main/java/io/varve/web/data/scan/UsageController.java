@@ -32,18 +32,8 @@ import org.springframework.web.bind.annotation.RestController;
 @ServedBy(ServedBy.Node.ANY_CURRENT)
 @Requires(Requires.Permission.PER_OPERATION)
 @Tag(name = "Ranges and history")
-final class UsageController {
+record UsageController(MvccTransactionManager transactions, Bulkheads bulkheads, WorkPools pools) {
   private static final int DEFAULT_LIMIT = 100;
-
-  private final MvccTransactionManager transactions;
-  private final Bulkheads bulkheads;
-  private final WorkPools pools;
-
-  UsageController(MvccTransactionManager transactions, Bulkheads bulkheads, WorkPools pools) {
-    this.transactions = transactions;
-    this.bulkheads = bulkheads;
-    this.pools = pools;
-  }
 
   @Operation(
       summary = "Estimate the size of each folder",
