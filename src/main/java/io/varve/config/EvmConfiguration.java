@@ -1,6 +1,7 @@
 package io.varve.config;
 
 import io.varve.backpressure.WriteAdmission;
+import io.varve.checkpoint.CheckpointSettings;
 import io.varve.cluster.ClusterNode;
 import io.varve.config.settings.DerivedLimits;
 import io.varve.config.settings.EvmProperties;
@@ -29,13 +30,11 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.info.BuildProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -103,14 +102,11 @@ final class EvmConfiguration {
       Chain chain,
       RpcLimits limits,
       FilterRegistry filters,
-      ObjectProvider<BuildProperties> build,
+      CheckpointSettings settings,
       RpcListener listener) {
-    String version =
-        Optional.ofNullable(build.getIfAvailable())
-            .map(BuildProperties::getVersion)
-            .orElse("unknown");
     List<RpcMethod> methods =
-        EthereumMethods.of(chain, limits, evm.clientName() + "/" + version, filters);
+        EthereumMethods.of(
+            chain, limits, evm.clientName() + "/" + settings.varveVersion(), filters);
     return new JsonRpc(methods, limits, System::nanoTime, listener);
   }
 

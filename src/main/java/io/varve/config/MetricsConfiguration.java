@@ -28,9 +28,7 @@ import io.varve.metrics.TransactionRateWindow;
 import io.varve.model.capacity.TableUsage;
 import io.varve.runtime.MemoryBudget;
 import io.varve.schedules.JobIntervals;
-import io.varve.security.AccessReloader;
 import io.varve.security.CertificateMonitor;
-import io.varve.security.IssuerMonitor;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import io.varve.store.StoreManager;
 import io.varve.txn.event.TransactionRates;
@@ -56,6 +54,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
   MaintenanceMeters.class,
   MirrorMeters.class,
   QueueMeters.class,
+  SecurityMeters.class,
   TableMeters.class
 })
 final class MetricsConfiguration {
@@ -140,12 +139,6 @@ final class MetricsConfiguration {
   @Bean
   CertificateMonitor certificateMonitor(SslBundles bundles, SslProperties ssl) {
     return new CertificateMonitor(bundles, ssl.getBundle());
-  }
-
-  @Bean
-  MeterBinder securityMeters(
-      AccessReloader tokens, IssuerMonitor issuers, CertificateMonitor certificates) {
-    return new SecurityMeters(tokens, issuers, certificates);
   }
 
   @Bean

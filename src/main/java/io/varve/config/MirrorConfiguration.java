@@ -56,29 +56,15 @@ final class MirrorConfiguration {
   /** Starts the mirrors after everything else, and stops them first. */
   @Bean
   SmartLifecycle mirrorsLifecycle(MirrorRegistry mirrors) {
-    return new SmartLifecycle() {
-      private volatile boolean isRunning;
-
+    return new OneTimeLifecycle(OneTimeLifecycle.Phase.LAST) {
       @Override
-      public void start() {
+      void onStart() {
         mirrors.start();
-        isRunning = true;
       }
 
       @Override
-      public void stop() {
+      void onStop() {
         mirrors.close();
-        isRunning = false;
-      }
-
-      @Override
-      public boolean isRunning() {
-        return isRunning;
-      }
-
-      @Override
-      public boolean isPauseable() {
-        return false;
       }
     };
   }

@@ -2,19 +2,21 @@ package io.varve.config;
 
 import org.springframework.context.SmartLifecycle;
 
-/** A part of the service that starts once, before the jobs and the web server, and stops after. */
+/** A part of the service that starts once, and stops once. */
 abstract class OneTimeLifecycle implements SmartLifecycle {
   /** The order in which the parts start. They stop in the reverse order. */
   enum Phase {
-    STORE(1000),
-    CLUSTER(2000),
-    /** The parts that use the store and its cluster. */
-    FEATURES(3000);
+    STORE(Integer.MIN_VALUE + 1000),
+    CLUSTER(Integer.MIN_VALUE + 2000),
+    /** The parts that use the store and its cluster, before the jobs and the web server. */
+    FEATURES(Integer.MIN_VALUE + 3000),
+    /** The parts that start after everything else. */
+    LAST(DEFAULT_PHASE);
 
-    private final int offset;
+    private final int value;
 
-    Phase(int offset) {
-      this.offset = offset;
+    Phase(int value) {
+      this.value = value;
     }
   }
 
@@ -48,7 +50,7 @@ abstract class OneTimeLifecycle implements SmartLifecycle {
 
   @Override
   public final int getPhase() {
-    return Integer.MIN_VALUE + phase.offset;
+    return phase.value;
   }
 
   /** Returns false, because a paused context may be resumed, but a stopped part cannot be. */

@@ -42,6 +42,7 @@ import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
@@ -53,6 +54,7 @@ import org.springframework.core.env.Environment;
   LimitsProperties.class,
   ManagementServerProperties.class
 })
+@Import({IssuerMonitor.class, TrustedIssuers.class})
 public final class SecurityConfiguration {
   private static final Logger log = LoggerFactory.getLogger(SecurityConfiguration.class);
 
@@ -114,11 +116,6 @@ public final class SecurityConfiguration {
     return new AccessList(rules.security(), tokens, limits.keyBytes().toBytes());
   }
 
-  @Bean
-  TrustedIssuers trustedIssuers(AccessRules rules, AccessList access, IssuerMonitor monitor) {
-    return new TrustedIssuers(rules, access, monitor);
-  }
-
   /** Rereads the access settings at an interval, unless authentication is off. */
   @Bean
   AccessReloader accessReloader(
@@ -147,11 +144,6 @@ public final class SecurityConfiguration {
             member.port());
       }
     };
-  }
-
-  @Bean
-  IssuerMonitor issuerMonitor() {
-    return new IssuerMonitor();
   }
 
   @Bean
