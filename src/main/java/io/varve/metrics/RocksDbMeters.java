@@ -6,8 +6,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.model.api.StoreException;
 import io.varve.model.status.EngineTickers;
+import io.varve.model.status.EngineTickers.Lookups;
 import io.varve.model.status.StorageStats;
 import io.varve.storage.StorageService;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -51,16 +53,16 @@ public final class RocksDbMeters implements MeterBinder {
   private void bindFiles(MeterRegistry registry) {
     gauge(
             "l0.files",
-            StorageStats::level0Files,
+            s -> s.compactions().level0Files(),
             "Number of SST files at level 0 that contain versions of keys")
         .register(registry);
     gauge(
             "pending.compaction",
-            StorageStats::pendingCompactionBytes,
+            s -> s.compactions().pendingBytes(),
             "Estimated bytes that compaction has yet to rewrite")
         .baseUnit(BYTES)
         .register(registry);
-    gauge("running.compactions", StorageStats::runningCompactions, "Running compactions")
+    gauge("running.compactions", s -> s.compactions().running(), "Running compactions")
         .register(registry);
     gauge("sst", StorageStats::liveSstBytes, "Size of the SST files, live and total")
         .tag("kind", "live")
@@ -70,11 +72,14 @@ public final class RocksDbMeters implements MeterBinder {
         .tag("kind", "total")
         .baseUnit(BYTES)
         .register(registry);
-    gauge("live.versions", StorageStats::liveVersions, "Live RocksDB versions (sets of SST files)")
+    gauge(
+            "live.versions",
+            s -> s.memory().liveVersions(),
+            "Live RocksDB versions (sets of SST files)")
         .register(registry);
     gauge("background.errors", StorageStats::backgroundErrors, "Background errors of RocksDB")
         .register(registry);
-    gauge("open.handles", StorageStats::openHandles, "Open native handles").register(registry);
+    gauge("open.handles", s -> s.memory().openHandles(), "Open native handles").register(registry);
     counter("compaction", t -> t.compactionReadBytes(), "Bytes read and written by compactions")
         .tag("dir", "read")
         .baseUnit(BYTES)
@@ -86,38 +91,36 @@ public final class RocksDbMeters implements MeterBinder {
   }
 
   private void bindMemory(MeterRegistry registry) {
-    gauge("memtable", StorageStats::memtableBytes, "Memory used by RocksDB's own memtables")
+    gauge("memtable", s -> s.memory().memtableBytes(), "Memory used by RocksDB's own memtables")
         .baseUnit(BYTES)
         .register(registry);
     gauge(
             "table.readers",
-            StorageStats::tableReaderBytes,
+            s -> s.memory().tableReaderBytes(),
             "Memory used by table readers outside the block cache")
         .baseUnit(BYTES)
         .register(registry);
-    gauge("block.cache.usage", StorageStats::blockCacheBytes, "Memory used by the block cache")
+    gauge("block.cache.usage", s -> s.memory().blockCacheBytes(), "Memory used by the block cache")
         .baseUnit(BYTES)
         .register(registry);
     gauge(
             "block.cache.pinned",
-            StorageStats::blockCachePinnedBytes,
+            s -> s.memory().blockCachePinnedBytes(),
             "Memory pinned in the block cache")
         .baseUnit(BYTES)
         .register(registry);
     gauge(
             "block.cache.capacity",
-            StorageStats::blockCacheCapacityBytes,
+            s -> s.memory().blockCacheCapacityBytes(),
             "Capacity of the block cache")
         .baseUnit(BYTES)
         .register(registry);
   }
 
   private void bindTickers(MeterRegistry registry) {
-    hitsAndMisses("data", EngineTickers::dataBlockHits, EngineTickers::dataBlockMisses, registry);
-    hitsAndMisses(
-        "index", EngineTickers::indexBlockHits, EngineTickers::indexBlockMisses, registry);
-    hitsAndMisses(
-        "filter", EngineTickers::filterBlockHits, EngineTickers::filterBlockMisses, registry);
+    hitsAndMisses("data", EngineTickers::dataBlocks, registry);
+    hitsAndMisses("index", EngineTickers::indexBlocks, registry);
+    hitsAndMisses("filter", EngineTickers::filterBlocks, registry);
     counter(
             "stall",
             t -> t.stallMicros() / MICROS_PER_SECOND,
@@ -127,12 +130,13 @@ public final class RocksDbMeters implements MeterBinder {
   }
 
   private void hitsAndMisses(
-      String type,
-      ToDoubleFunction<EngineTickers> hits,
-      ToDoubleFunction<EngineTickers> misses,
-      MeterRegistry registry) {
-    counter("block.cache.hit", hits, "Block cache hits").tag("type", type).register(registry);
-    counter("block.cache.miss", misses, "Block cache misses").tag("type", type).register(registry);
+      String type, Function<EngineTickers, Lookups> blocks, MeterRegistry registry) {
+    counter("block.cache.hit", t -> blocks.apply(t).hits(), "Block cache hits")
+        .tag("type", type)
+        .register(registry);
+    counter("block.cache.miss", t -> blocks.apply(t).misses(), "Block cache misses")
+        .tag("type", type)
+        .register(registry);
   }
 
   private Gauge.Builder<?> gauge(

@@ -205,7 +205,7 @@ final class AgingLabIT {
         await("at most " + fewestNativeHandles + " native handles")
             .atMost(ServerProcess.PATIENCE)
             .until(
-                () -> source.store().storage().stats().openHandles(),
+                () -> source.store().storage().stats().memory().openHandles(),
                 open -> open <= fewestNativeHandles);
   }
 

@@ -52,7 +52,7 @@ final class Census {
         .forEach(table -> add(name + " table " + table.table(), table.used()));
     addFiles(name, server.directory());
     new HeapWalk((field, size) -> add(name + " heap " + field, size)).walk(server.beans());
-    add(name + " block cache bytes", server.store().storage().stats().blockCacheBytes());
+    add(name + " block cache bytes", server.store().storage().stats().memory().blockCacheBytes());
   }
 
   private void addRows(String server, AgingServer of, ColumnFamily family) {

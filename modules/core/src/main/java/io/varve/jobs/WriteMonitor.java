@@ -202,10 +202,10 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
           free,
           total,
           pending,
-          engine.totalSstBytes() + status.logBytes() + engine.memtableBytes(),
-          engine.level0Files(),
-          engine.level0RoomBytes(),
-          engine.pendingCompactionBytes(),
+          engine.totalSstBytes() + status.logBytes() + engine.memory().memtableBytes(),
+          engine.compactions().level0Files(),
+          engine.compactions().level0RoomBytes(),
+          engine.compactions().pendingBytes(),
           store.retention().pruneBacklogBytes());
     } catch (StoreException _) {
       // The engine is not open, and no writer needs to be held up: only the disk matters.

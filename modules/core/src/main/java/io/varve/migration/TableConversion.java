@@ -74,7 +74,7 @@ record TableConversion(OlderStore store) implements Migration {
       }
     }
     StorageStats stats = storage().stats();
-    long compaction = stats.level0RoomBytes() + FILES_PER_COMPACTION * largest;
+    long compaction = stats.compactions().level0RoomBytes() + FILES_PER_COMPACTION * largest;
     return SPARE_BYTES + Math.min(2 * all, shared + compaction);
   }
 

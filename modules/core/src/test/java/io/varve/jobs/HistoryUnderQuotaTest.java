@@ -123,8 +123,8 @@ final class HistoryUnderQuotaTest {
         .until(
             () -> stores.store().storage().stats(),
             engine ->
-                engine.pendingCompactionBytes() == 0
-                    && engine.runningCompactions() == 0
+                engine.compactions().pendingBytes() == 0
+                    && engine.compactions().running() == 0
                     && engine.totalSstBytes() == engine.liveSstBytes());
   }
 

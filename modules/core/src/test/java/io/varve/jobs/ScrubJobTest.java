@@ -188,7 +188,7 @@ final class ScrubJobTest {
         .until(
             () -> {
               StorageStats engine = sessions.store().status().engine();
-              if (engine.level0Files() < 4) { // then a compaction is due
+              if (engine.compactions().level0Files() < 4) { // then a compaction is due
                 var _ = flushKeys();
               }
               return engine.backgroundErrors() > 0;

@@ -81,7 +81,9 @@ final class SideTablesTest extends CrashFixture {
             .mapToLong(part -> part.range().first().length())
             .sum();
     assertThat(
-            storage().stats().liveSstBytes() + storage().stats().memtableBytes() - 2 * boundBytes)
+            storage().stats().liveSstBytes()
+                + storage().stats().memory().memtableBytes()
+                - 2 * boundBytes)
         .isLessThan(100_000);
     assertThat(rows("expiry/")).isZero();
   }

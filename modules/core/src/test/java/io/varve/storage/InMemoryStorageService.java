@@ -220,21 +220,10 @@ public final class InMemoryStorageService implements StorageService {
                 state.size(ColumnFamily.CURRENT) + state.size(ColumnFamily.VERSIONS),
                 0,
                 0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                false,
                 state.freeBytes(),
                 0,
+                new StorageStats.Compactions(0, 0, 0, 0),
+                new StorageStats.Memory(0, 0, 0, 0, 0, 0, 0),
                 EngineTickers.NONE));
   }
 

@@ -608,7 +608,6 @@ public abstract class StorageServiceContract {
 
     assertThat(stats.estimatedVersions()).isZero();
     assertThat(stats.backgroundErrors()).isZero();
-    assertThat(stats.writesStopped()).isFalse();
     assertThat(stats.diskFreeBytes()).isPositive();
   }
 

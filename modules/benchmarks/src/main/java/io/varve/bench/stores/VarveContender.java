@@ -223,7 +223,7 @@ public final class VarveContender implements Contender {
   @Override
   public void settle() throws InterruptedException {
     flush();
-    while (storage.stats().pendingCompactionBytes() > 0) {
+    while (storage.stats().compactions().pendingBytes() > 0) {
       Thread.sleep(POLL_MS);
     }
     requireMaintenance();

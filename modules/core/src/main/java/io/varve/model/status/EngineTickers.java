@@ -5,27 +5,23 @@ package io.varve.model.status;
  * is zero.
  *
  * @param stallMicros time for which writers were stalled, in microseconds
- * @param dataBlockHits data blocks found in the cache
- * @param dataBlockMisses data blocks read from disk
- * @param indexBlockHits index blocks found in the cache
- * @param indexBlockMisses index blocks read from disk
- * @param filterBlockHits filter blocks found in the cache
- * @param filterBlockMisses filter blocks read from disk
+ * @param dataBlocks the lookups of data blocks
+ * @param indexBlocks the lookups of index blocks
+ * @param filterBlocks the lookups of filter blocks
  * @param compactionReadBytes bytes read by compactions
  * @param compactionWriteBytes bytes written by compactions
- * @param memtableFlushBytes bytes written by flushes of memtables
  */
 public record EngineTickers(
     long stallMicros,
-    long dataBlockHits,
-    long dataBlockMisses,
-    long indexBlockHits,
-    long indexBlockMisses,
-    long filterBlockHits,
-    long filterBlockMisses,
+    Lookups dataBlocks,
+    Lookups indexBlocks,
+    Lookups filterBlocks,
     long compactionReadBytes,
-    long compactionWriteBytes,
-    long memtableFlushBytes) {
+    long compactionWriteBytes) {
   /** The counters of an engine that does not count. */
-  public static final EngineTickers NONE = new EngineTickers(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+  public static final EngineTickers NONE =
+      new EngineTickers(0, new Lookups(0, 0), new Lookups(0, 0), new Lookups(0, 0), 0, 0);
+
+  /** The numbers of blocks that were found in the cache, and of those that were read from disk. */
+  public record Lookups(long hits, long misses) {}
 }

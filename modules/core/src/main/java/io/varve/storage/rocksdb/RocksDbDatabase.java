@@ -132,15 +132,6 @@ record RocksDbDatabase(
     return null;
   }
 
-  /** Milliseconds spent in compactions and flushes since the store was opened. */
-  long compactionMs() throws RocksDBException {
-    double seconds = 0;
-    for (ColumnFamily family : ColumnFamily.values()) {
-      seconds += number(stats(family), "compaction.Sum.CompSec");
-    }
-    return Math.round(seconds * 1000);
-  }
-
   /**
    * Bytes that a compaction of all of level 0 of a column family writes before it frees any space.
    * The files of level 0 overlap, so the compaction rewrites all of them together with the next
@@ -167,17 +158,14 @@ record RocksDbDatabase(
         .sum();
   }
 
+  /** Reads the size of a level from the statistics, which omit empty levels. */
   private static long levelBytes(Map<String, String> stats, int level) {
-    return (long) number(stats, "compaction.L" + level + ".SizeBytes");
+    return (long)
+        Double.parseDouble(stats.getOrDefault("compaction.L" + level + ".SizeBytes", "0"));
   }
 
   private Map<String, String> stats(ColumnFamily family) throws RocksDBException {
     return db.getMapProperty(family(family), "rocksdb.cfstats");
-  }
-
-  /** Reads a number from the statistics, which omit the counters of events that never happened. */
-  private static double number(Map<String, String> stats, String name) {
-    return Double.parseDouble(stats.getOrDefault(name, "0"));
   }
 
   private static byte[] diskName(ColumnFamily family) {

@@ -1,6 +1,7 @@
 package io.varve.storage.rocksdb;
 
 import io.varve.model.status.EngineTickers;
+import io.varve.model.status.EngineTickers.Lookups;
 import java.util.EnumSet;
 import org.rocksdb.HistogramType;
 import org.rocksdb.Statistics;
@@ -23,15 +24,14 @@ record RocksDbStatistics(Statistics nativeObject) {
   EngineTickers read() {
     return new EngineTickers(
         count(TickerType.STALL_MICROS),
-        count(TickerType.BLOCK_CACHE_DATA_HIT),
-        count(TickerType.BLOCK_CACHE_DATA_MISS),
-        count(TickerType.BLOCK_CACHE_INDEX_HIT),
-        count(TickerType.BLOCK_CACHE_INDEX_MISS),
-        count(TickerType.BLOCK_CACHE_FILTER_HIT),
-        count(TickerType.BLOCK_CACHE_FILTER_MISS),
+        new Lookups(
+            count(TickerType.BLOCK_CACHE_DATA_HIT), count(TickerType.BLOCK_CACHE_DATA_MISS)),
+        new Lookups(
+            count(TickerType.BLOCK_CACHE_INDEX_HIT), count(TickerType.BLOCK_CACHE_INDEX_MISS)),
+        new Lookups(
+            count(TickerType.BLOCK_CACHE_FILTER_HIT), count(TickerType.BLOCK_CACHE_FILTER_MISS)),
         count(TickerType.COMPACT_READ_BYTES),
-        count(TickerType.COMPACT_WRITE_BYTES),
-        count(TickerType.FLUSH_WRITE_BYTES));
+        count(TickerType.COMPACT_WRITE_BYTES));
   }
 
   private long count(TickerType ticker) {

@@ -468,26 +468,26 @@ public final class RocksDbStorageService implements StorageService {
                   + db.getLongProperty(versions, "rocksdb.estimate-num-keys"),
               db.getAggregatedLongProperty("rocksdb.live-sst-files-size"),
               db.getAggregatedLongProperty("rocksdb.total-sst-files-size"),
-              db.getAggregatedLongProperty("rocksdb.size-all-mem-tables"),
-              Math.max(
-                  database.level0Files(ColumnFamily.CURRENT),
-                  database.level0Files(ColumnFamily.VERSIONS)),
-              database.level0CompactionBytes(ColumnFamily.CURRENT)
-                  + database.level0CompactionBytes(ColumnFamily.VERSIONS),
-              db.getAggregatedLongProperty("rocksdb.estimate-pending-compaction-bytes"),
-              database.compactionMs(),
-              database.cache().getUsage(),
-              database.cache().getPinnedUsage(),
-              options.blockCacheBytes(),
-              db.getAggregatedLongProperty("rocksdb.estimate-table-readers-mem"),
-              Math.max(
-                  db.getLongProperty(current, "rocksdb.num-live-versions"),
-                  db.getLongProperty(versions, "rocksdb.num-live-versions")),
-              db.getLongProperty("rocksdb.num-running-compactions"),
-              db.getLongProperty("rocksdb.background-errors"),
-              db.getLongProperty("rocksdb.is-write-stopped") != 0,
               directory.freeBytes(),
-              NativeLeakDetector.open(),
+              db.getLongProperty("rocksdb.background-errors"),
+              new StorageStats.Compactions(
+                  Math.max(
+                      database.level0Files(ColumnFamily.CURRENT),
+                      database.level0Files(ColumnFamily.VERSIONS)),
+                  database.level0CompactionBytes(ColumnFamily.CURRENT)
+                      + database.level0CompactionBytes(ColumnFamily.VERSIONS),
+                  db.getAggregatedLongProperty("rocksdb.estimate-pending-compaction-bytes"),
+                  db.getLongProperty("rocksdb.num-running-compactions")),
+              new StorageStats.Memory(
+                  db.getAggregatedLongProperty("rocksdb.size-all-mem-tables"),
+                  database.cache().getUsage(),
+                  database.cache().getPinnedUsage(),
+                  options.blockCacheBytes(),
+                  db.getAggregatedLongProperty("rocksdb.estimate-table-readers-mem"),
+                  Math.max(
+                      db.getLongProperty(current, "rocksdb.num-live-versions"),
+                      db.getLongProperty(versions, "rocksdb.num-live-versions")),
+                  NativeLeakDetector.open()),
               options.statistics().read());
         });
   }

@@ -108,7 +108,9 @@ final class RocksDbAgingTest {
         ingest(storage, RocksDbTestStore.key(0));
       }
 
-      await().atMost(Duration.ofMinutes(1)).until(() -> storage.stats().level0Files() < 4);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> storage.stats().compactions().level0Files() < 4);
     }
   }
 
@@ -127,7 +129,7 @@ final class RocksDbAgingTest {
       storage.compact(VERSIONS);
 
       assertThat(countRows(storage)).isEqualTo(versions);
-      assertThat(storage.stats().blockCachePinnedBytes()).isLessThan(MIB / 4);
+      assertThat(storage.stats().memory().blockCachePinnedBytes()).isLessThan(MIB / 4);
     }
   }
 

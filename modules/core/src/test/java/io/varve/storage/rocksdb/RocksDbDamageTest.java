@@ -203,7 +203,7 @@ final class RocksDbDamageTest {
           .until(
               () -> {
                 StorageStats stats = storage.stats();
-                if (stats.level0Files() < 4) { // then a compaction is due
+                if (stats.compactions().level0Files() < 4) { // then a compaction is due
                   RocksDbTestStore.ingest(storage, VERSIONS, 0, ROWS);
                 }
                 return stats.backgroundErrors() > 0;

@@ -104,13 +104,13 @@ final class RocksDbStorageServiceTest extends StorageServiceContract {
   void compact_evictsTheBlocksOfReplacedFiles() throws Exception {
     RocksDbTestStore.ingest(storage, VERSIONS, 0, 4_000);
     assertThat(RocksDbTestStore.countRows(storage, VERSIONS)).isEqualTo(4_000);
-    assertThat(storage.stats().blockCacheBytes()).isGreaterThan(4_000_000);
+    assertThat(storage.stats().memory().blockCacheBytes()).isGreaterThan(4_000_000);
     RocksDbTestStore.ingestDeletes(storage, VERSIONS, 0, 4_000);
 
     storage.compact(VERSIONS);
 
     awaitFewerBytesThan(100_000);
-    assertThat(storage.stats().blockCacheBytes()).isLessThan(400_000);
+    assertThat(storage.stats().memory().blockCacheBytes()).isLessThan(400_000);
   }
 
   /** An index in one piece would be read as a whole for each row, once it left the cache. */
@@ -123,11 +123,11 @@ final class RocksDbStorageServiceTest extends StorageServiceContract {
       byte[] key = RocksDbTestStore.key(10_000);
       byte[] end = RocksDbTestStore.key(10_001);
       assertThat(large.first(VERSIONS, key, end)).isNotNull();
-      long misses = large.stats().tickers().indexBlockMisses();
+      long misses = large.stats().tickers().indexBlocks().misses();
 
       assertThat(large.first(VERSIONS, key, end)).isNotNull();
 
-      assertThat(large.stats().tickers().indexBlockMisses()).isEqualTo(misses);
+      assertThat(large.stats().tickers().indexBlocks().misses()).isEqualTo(misses);
     }
   }
 
@@ -144,12 +144,12 @@ final class RocksDbStorageServiceTest extends StorageServiceContract {
               .put(META, bytes("large"), new byte[1 << 20]));
       large.compact(META);
       assertThat(large.get(META, bytes("a"))).isNotNull();
-      long misses = large.stats().tickers().dataBlockMisses();
+      long misses = large.stats().tickers().dataBlocks().misses();
 
       assertThat(large.get(META, bytes("b"))).isNull();
       assertThat(large.get(META, bytes("c"))).isNotNull();
 
-      assertThat(large.stats().tickers().dataBlockMisses()).isEqualTo(misses);
+      assertThat(large.stats().tickers().dataBlocks().misses()).isEqualTo(misses);
     }
   }
 
@@ -176,8 +176,8 @@ final class RocksDbStorageServiceTest extends StorageServiceContract {
     assertThat(stats.estimatedVersions()).isEqualTo(1_000);
     assertThat(stats.liveSstBytes()).isBetween(1_000_000L, 1_200_000L);
     assertThat(stats.totalSstBytes()).isGreaterThanOrEqualTo(stats.liveSstBytes());
-    assertThat(stats.memtableBytes()).isGreaterThan(10_000);
-    assertThat(stats.openHandles()).isPositive();
+    assertThat(stats.memory().memtableBytes()).isGreaterThan(10_000);
+    assertThat(stats.memory().openHandles()).isPositive();
   }
 
   @Test
@@ -185,13 +185,13 @@ final class RocksDbStorageServiceTest extends StorageServiceContract {
     ingest(VERSIONS, "a=1", "z=1");
     ingest(VERSIONS, "a=2", "z=2");
 
-    assertThat(storage.stats().level0Files()).isPositive();
-    assertThat(storage.stats().level0RoomBytes())
+    assertThat(storage.stats().compactions().level0Files()).isPositive();
+    assertThat(storage.stats().compactions().level0RoomBytes())
         .as("a compaction of it writes all files anew")
         .isEqualTo(storage.stats().liveSstBytes());
     storage.compact(VERSIONS);
-    assertThat(storage.stats().level0Files()).isZero();
-    assertThat(storage.stats().level0RoomBytes()).isZero();
+    assertThat(storage.stats().compactions().level0Files()).isZero();
+    assertThat(storage.stats().compactions().level0RoomBytes()).isZero();
   }
 
   @Test
@@ -200,23 +200,27 @@ final class RocksDbStorageServiceTest extends StorageServiceContract {
     for (int i = 0; i < 9; i++) {
       ingest(VERSIONS, "a=" + i, "z=" + i);
     }
-    assertThat(storage.stats().level0Files()).as("the first is at the last level").isEqualTo(8);
-    assertThat(storage.stats().pendingCompactionBytes()).isZero();
+    assertThat(storage.stats().compactions().level0Files())
+        .as("the first is at the last level")
+        .isEqualTo(8);
+    assertThat(storage.stats().compactions().pendingBytes()).isZero();
 
     storage.postponeCompaction(false);
 
-    await().atMost(Duration.ofMinutes(1)).until(() -> storage.stats().level0Files() == 0);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> storage.stats().compactions().level0Files() == 0);
   }
 
   @Test
   void stats_countOpenCursors() {
-    long before = storage.stats().openHandles();
+    long before = storage.stats().memory().openHandles();
 
     try (StorageIterator cursor = storage.iterate(VERSIONS)) {
       assertThat(cursor.valid()).isFalse();
-      assertThat(storage.stats().openHandles()).isEqualTo(before + 2);
+      assertThat(storage.stats().memory().openHandles()).isEqualTo(before + 2);
     }
-    assertThat(storage.stats().openHandles()).isEqualTo(before);
+    assertThat(storage.stats().memory().openHandles()).isEqualTo(before);
   }
 
   @Test

@@ -58,7 +58,7 @@ final class SstMemoryTest {
       ingest(storage, keys, KEYS, 1, 2);
 
       assertThat(countRows(storage)).isEqualTo(2 * KEYS);
-      assertThat(storage.stats().blockCachePinnedBytes()).isLessThan(2 * MIB);
+      assertThat(storage.stats().memory().blockCachePinnedBytes()).isLessThan(2 * MIB);
     }
 
     assertIndexesAreSmall();
@@ -78,7 +78,7 @@ final class SstMemoryTest {
       storage.compact(VERSIONS);
 
       assertThat(countRows(storage)).isEqualTo(2 * KEYS);
-      assertThat(storage.stats().blockCachePinnedBytes()).isLessThan(MIB / 4);
+      assertThat(storage.stats().memory().blockCachePinnedBytes()).isLessThan(MIB / 4);
     }
 
     assertIndexesAreSmall();
