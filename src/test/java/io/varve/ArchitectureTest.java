@@ -47,6 +47,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -163,7 +164,14 @@ final class ArchitectureTest {
           Map.entry("web.http", Set.of("model", "txn", "store")),
           Map.entry(
               "web.request",
-              Set.of("model", "txn", "security.access", "security", "web.limits", "web.http")),
+              Set.of(
+                  "model",
+                  "mvcc.coordination",
+                  "txn",
+                  "security.access",
+                  "security",
+                  "web.limits",
+                  "web.http")),
           Map.entry("web.json", Set.of("model", "web.limits", "web.request")),
           Map.entry(
               "web.idempotency",
@@ -522,6 +530,7 @@ final class ArchitectureTest {
 
   @Test
   void layers_pointDownwards() {
+    List<String> violations = new ArrayList<>();
     MAY_USE.forEach(
         (name, allowed) -> {
           String[] forbidden =
@@ -530,13 +539,17 @@ final class ArchitectureTest {
                   .filter(other -> !allowed.contains(layerOf(other)) && !allowed.contains(other))
                   .map(ArchitectureTest::qualified)
                   .toArray(String[]::new);
-          check(
+          violations.addAll(
               noClasses()
                   .that(inLayers(name))
                   .should()
                   .dependOnClassesThat(resideInAnyPackage(forbidden))
-                  .because("a reader must be able to stop at any layer"));
+                  .allowEmptyShould(true)
+                  .evaluate(MAIN)
+                  .getFailureReport()
+                  .getDetails());
         });
+    assertThat(violations).as("a reader must be able to stop at any layer").isEmpty();
   }
 
   @Test

@@ -1,6 +1,6 @@
 package io.varve.security;
 
-import io.varve.model.io.Sha256;
+import io.varve.model.Sha256;
 import io.varve.security.access.Principal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

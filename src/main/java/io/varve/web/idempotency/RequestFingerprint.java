@@ -1,6 +1,6 @@
 package io.varve.web.idempotency;
 
-import io.varve.model.io.Sha256;
+import io.varve.model.Sha256;
 import io.varve.web.http.ExpiryParser;
 import io.varve.web.http.MessageHeader;
 import io.varve.web.request.ApiRequest;

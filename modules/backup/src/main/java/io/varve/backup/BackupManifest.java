@@ -1,8 +1,8 @@
 package io.varve.backup;
 
+import io.varve.model.Sha256;
 import io.varve.model.StoreId;
 import io.varve.model.api.StoreException;
-import io.varve.model.io.Sha256;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.varve.backup;
 
 import io.varve.checkpoint.CheckpointEngine;
+import io.varve.model.Sha256;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
-import io.varve.model.io.Sha256;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.recovery.CheckpointDescriptor;
 import io.varve.storage.StorageFile;

@@ -1,10 +1,10 @@
 package io.varve.backup;
 
 import io.varve.backup.encryption.BackupEncryption;
+import io.varve.model.Sha256;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
 import io.varve.model.api.StoreException;
-import io.varve.model.io.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.varve.backup;
 
+import io.varve.model.Sha256;
 import io.varve.model.StoreId;
-import io.varve.model.io.Sha256;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

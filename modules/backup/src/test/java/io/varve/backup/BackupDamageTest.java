@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.backup.encryption.BackupEncryption;
 import io.varve.backup.encryption.Keyset;
+import io.varve.model.Sha256;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
-import io.varve.model.io.Sha256;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.storage.ColumnFamily;

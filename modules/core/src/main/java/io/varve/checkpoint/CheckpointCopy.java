@@ -1,10 +1,10 @@
 package io.varve.checkpoint;
 
 import io.varve.migration.Formats;
+import io.varve.model.Sha256;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
-import io.varve.model.io.Sha256;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.varve.checkpoint;
 
 import io.varve.migration.Formats;
 import io.varve.model.Revision;
+import io.varve.model.Sha256;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
-import io.varve.model.io.Sha256;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.ScrubTask;
 import io.varve.mvcc.read.StateDigest;

@@ -1,9 +1,9 @@
 package io.varve.checkpoint;
 
+import io.varve.model.Sha256;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.StoreException;
 import io.varve.model.io.DurableFiles;
-import io.varve.model.io.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;

@@ -1,6 +1,5 @@
 package io.varve.model;
 
-import io.varve.model.io.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -1,6 +1,6 @@
 package io.varve.cluster.model;
 
-import io.varve.model.io.Sha256;
+import io.varve.model.Sha256;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Set;

@@ -1,4 +1,4 @@
-/** Hashes, and changes of files that survive a power failure. Every layer may use them. */
+/** Changes of files that survive a power failure. Every layer may use them. */
 @NullMarked
 package io.varve.model.io;
 

@@ -4,7 +4,7 @@ import io.varve.etcd.model.Caller;
 import io.varve.etcd.model.KeyInterval;
 import io.varve.etcd.store.Lease;
 import io.varve.etcd.store.RowSnapshot;
-import io.varve.model.io.Sha256;
+import io.varve.model.Sha256;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -1,4 +1,4 @@
-package io.varve.model.io;
+package io.varve.model;
 
 import java.io.IOException;
 import java.io.InputStream;
