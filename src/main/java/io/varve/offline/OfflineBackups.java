@@ -6,6 +6,7 @@ import io.varve.backup.BackupLocation;
 import io.varve.backup.archive.ArchiveFile;
 import io.varve.backup.encryption.BackupEncryption;
 import io.varve.backup.encryption.Keyset;
+import io.varve.checkpoint.ManifestFile;
 import io.varve.cli.BackupCheck;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
@@ -72,7 +73,7 @@ public final class OfflineBackups implements BackupCheck {
   @Override
   public JsonNode verifyArchive(InputStream archive, Keys keys) throws IOException {
     try {
-      return JsonMapper.shared().valueToTree(ArchiveFile.verify(archive, encryption(keys)));
+      return ManifestFile.toJson(ArchiveFile.verify(archive, encryption(keys)));
     } catch (StoreException e) {
       throw failed(e);
     }

@@ -59,6 +59,7 @@ final class ProblemJsonTest {
           Map.entry(
               List.class,
               List.of(new Conflict(KEY, ConflictKind.RANGE, REVISION, REVISION, "id", "label"))),
+          Map.entry(Map.class, Map.of()),
           Map.entry(MirroredRange.class, new MirroredRange("mirror", KEY, KEY)),
           Map.entry(Revision.class, REVISION),
           Map.entry(StoreException.class, StoreErrors.shuttingDown()),

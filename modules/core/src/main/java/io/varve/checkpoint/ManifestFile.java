@@ -16,29 +16,32 @@ import tools.jackson.databind.json.JsonMapper;
  * Reads and writes the file {@code manifest.json}. Later versions may add fields, which are ignored
  * here.
  */
-final class ManifestFile {
+public final class ManifestFile {
   static final String NAME = "manifest.json";
 
   private ManifestFile() {}
 
   static byte[] format(CheckpointManifest manifest) {
+    return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsBytes(toJson(manifest));
+  }
+
+  /** Returns the fields of the file. */
+  public static JsonNode toJson(CheckpointManifest manifest) {
     CheckpointDescriptor descriptor = manifest.descriptor();
-    JsonNode json =
-        JsonMapper.shared()
-            .createObjectNode()
-            .put("id", manifest.id())
-            .put("storeId", descriptor.storeId().text())
-            .put("revision", descriptor.revision().value())
-            .put("ceiling", descriptor.ceiling().value())
-            .put("createdAt", manifest.createdAt().toString())
-            .put("origin", manifest.origin().name())
-            .put("formatVersion", descriptor.formatVersion())
-            .put("engineVersion", manifest.engineVersion())
-            .put("varveVersion", manifest.varveVersion())
-            .put("bytes", manifest.bytes())
-            .put("keys", manifest.digest().keys())
-            .put("contentSha256", manifest.digest().sha256());
-    return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsBytes(json);
+    return JsonMapper.shared()
+        .createObjectNode()
+        .put("id", manifest.id())
+        .put("storeId", descriptor.storeId().text())
+        .put("revision", descriptor.revision().value())
+        .put("ceiling", descriptor.ceiling().value())
+        .put("createdAt", manifest.createdAt().toString())
+        .put("origin", manifest.origin().name())
+        .put("formatVersion", descriptor.formatVersion())
+        .put("engineVersion", manifest.engineVersion())
+        .put("varveVersion", manifest.varveVersion())
+        .put("bytes", manifest.bytes())
+        .put("keys", manifest.digest().keys())
+        .put("contentSha256", manifest.digest().sha256());
   }
 
   /**
