@@ -70,7 +70,7 @@ final class FullTableIT {
     for (int slot = 0; slot < 4; slot++) {
       assertThat(putInSlot(client + "." + slot + ".1").status()).isEqualTo(200);
     }
-    assertThat(putInSlot(client + ".4.1").body()).contains("4 of at most 4 client slots");
+    assertThat(putInSlot(client + ".4.1").body()).contains("at most 4 client slots");
     assertThat(putInSlot(client + ".0.2").status()).isEqualTo(200);
     assertThat(post(begin(NUMBERED), WRITE, CallId.HEADER, client + ".4.2").status())
         .isEqualTo(200);

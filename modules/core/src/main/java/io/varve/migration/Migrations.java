@@ -106,7 +106,7 @@ public final class Migrations {
   static void run(OlderStore store) {
     try {
       store.requireKnownFormat();
-      store.requireSpace(bytesNeeded(store));
+      store.requireSpace(Migrations::bytesNeeded);
       for (Step step : STEPS) {
         Migration migration = step.on.apply(store);
         if (migration.isDue()) {
@@ -130,7 +130,10 @@ public final class Migrations {
         .sum();
   }
 
-  /** Whether the disk now has the space that {@link #run} needs. Only reads {@code engine}. */
+  /**
+   * Whether the disk now has the space to open the store for writing, and to {@link #run}. Only
+   * reads {@code engine}.
+   */
   public static boolean hasSpace(
       RocksDbStorageService engine, Path database, MvccSettings settings, InstantSource clock) {
     return hasSpace(
@@ -138,7 +141,7 @@ public final class Migrations {
   }
 
   static boolean hasSpace(OlderStore store) {
-    return bytesNeeded(store) <= store.storage().stats().diskFreeBytes();
+    return bytesNeeded(store) + OlderStore.OPENING_BYTES <= store.storage().stats().diskFreeBytes();
   }
 
   /**

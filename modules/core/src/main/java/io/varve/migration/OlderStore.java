@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,9 @@ record OlderStore(
     @Nullable MvccSettings settings,
     InstantSource clock,
     long batchBytes) {
+
+  /** The space that RocksDB may preallocate when it is opened for writing, before any step runs. */
+  static final long OPENING_BYTES = 32 << 20;
 
   /** Returns a row of {@code meta}, or null. */
   byte @Nullable [] row(String name) {
@@ -66,16 +70,26 @@ record OlderStore(
         : put("format", ByteBuffer.allocate(Integer.BYTES).putInt(format).array());
   }
 
-  /** Throws {@code DISK_FULL} unless the disk has this space. The store's quota does not count. */
-  void requireSpace(long bytes) {
-    long free = bytes == 0 ? 0 : storage.stats().diskFreeBytes();
-    if (free < bytes) {
-      throw LimitErrors.full(
-          "The disk lacks the space for the upgrade of the store.",
-          "The upgrade of the store needs %s bytes of disk space, and %s are free."
-              .formatted(bytes, free),
-          " Delete old checkpoints, or enlarge the volume. Varve 0.5.0 can still open the store.",
-          Map.of());
+  /**
+   * Throws {@code DISK_FULL} unless the disk has the space that {@code need} computes for this
+   * store. The store's quota does not count.
+   */
+  void requireSpace(ToLongFunction<OlderStore> need) {
+    long bytes = need.applyAsLong(this);
+    if (bytes == 0 || storage.stats().diskFreeBytes() >= bytes) {
+      return;
     }
+    long alone =
+        need.applyAsLong(new OlderStore(storage, engine, _ -> false, settings, clock, batchBytes));
+    throw LimitErrors.full(
+        "The disk lacks the space for the upgrade of the store.",
+        "The upgrade of the store needs %s bytes of free disk space%s."
+            .formatted(
+                bytes + OPENING_BYTES,
+                alone < bytes
+                    ? ", or " + (alone + OPENING_BYTES) + " once all checkpoints are deleted"
+                    : ""),
+        " Free space, or enlarge the volume. Varve 0.5.0 can still open the store.",
+        Map.of());
   }
 }

@@ -84,7 +84,7 @@ record TableConversion(OlderStore store) implements Migration {
     ConversionState state = state();
     long allBytes = Math.max(1, bytesFrom(state.boundary()));
     while (state.boundary() != null) {
-      store.requireSpace(bytesNeeded());
+      store.requireSpace(older -> new TableConversion(older).bytesNeeded());
       storage().write(OlderStore.put(COPIED_FROM, state.boundary().array()));
       state = copyBatch(state);
       removeCopied();

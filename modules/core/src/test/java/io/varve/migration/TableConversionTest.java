@@ -2,6 +2,7 @@ package io.varve.migration;
 
 import static io.varve.migration.KilledMigration.row;
 import static io.varve.migration.KilledMigration.rows;
+import static io.varve.migration.OlderStore.OPENING_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -119,22 +120,31 @@ final class TableConversionTest {
       OlderStore tooSmall = older(new SmallDisk(engine, alone), engine, 1);
       assertThatThrownBy(() -> Migrations.run(tooSmall))
           .hasFieldOrPropertyWithValue("code", ErrorCode.DISK_FULL)
-          .hasMessageContaining("needs %s bytes of disk space, and %s are free", needed, alone)
+          .hasMessageContaining(
+              "needs %s bytes of free disk space, or %s once all checkpoints",
+              needed + OPENING_BYTES, alone + OPENING_BYTES)
           .extracting(refusal -> ((StoreException) refusal).detail())
           .asString()
           .as("every caller sees the detail")
-          .doesNotContain(Long.toString(needed), Long.toString(alone));
+          .doesNotContain(" bytes");
     }
 
     try (var engine = RocksDbStorageService.open(database())) {
       assertThat(rows(engine)).isEqualTo(before);
-      assertThat(Migrations.hasSpace(older(new SmallDisk(engine, alone), engine, 1))).isFalse();
+      assertThat(
+              Migrations.hasSpace(older(new SmallDisk(engine, alone + OPENING_BYTES), engine, 1)))
+          .isFalse();
       try (Stream<Path> links = Files.list(directory.resolve("checkpoint"))) {
         for (Path link : links.toList()) {
           Files.delete(link);
         }
       }
-      assertThat(Migrations.hasSpace(older(new SmallDisk(engine, alone), engine, 1))).isTrue();
+      assertThat(Migrations.hasSpace(older(new SmallDisk(engine, alone), engine, 1)))
+          .as("the opening takes space too")
+          .isFalse();
+      assertThat(
+              Migrations.hasSpace(older(new SmallDisk(engine, alone + OPENING_BYTES), engine, 1)))
+          .isTrue();
       Migrations.run(older(new SmallDisk(engine, needed), engine, 1 << 30));
       assertThat(TableState.read(engine).keys()).isEqualTo(history.size() - 1);
     }
