@@ -41,6 +41,7 @@ import io.varve.store.StoreSession;
 import io.varve.txn.StoreTransactionManager;
 import io.varve.txn.WriteView;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +57,8 @@ import java.util.Timer;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -624,6 +627,27 @@ final class ArchitectureTest {
   }
 
   @Test
+  void onlyMigration_namesAnEarlierRelease() throws IOException {
+    assertThat(linesOutsideMigration("(?<![\\d.])0\\.[1-5]\\.0(?!\\.?\\d)")).isEmpty();
+  }
+
+  /** Other code may write the newest format, and {@code StoreFormat} defines the numbers. */
+  @Test
+  void onlyMigration_comparesFormats() throws IOException {
+    String order = " (?:[<>]=?|[!=]=) ";
+    assertThat(
+            linesOutsideMigration(
+                String.join(
+                    "|",
+                    "StoreFormat\\.(?!NEWEST\\b)[A-Z]",
+                    "StoreFormat\\.NEWEST" + order,
+                    order + "StoreFormat\\.",
+                    "\\b(?:formatVersion|storeFormat|format\\.version)(?:\\(\\))?" + order,
+                    order + "[\\w.()]*\\b(?:formatVersion|storeFormat)\\b")))
+        .isEmpty();
+  }
+
+  @Test
   void commitsAndFlushes_nameNoTable() {
     check(
         noClasses()
@@ -936,6 +960,30 @@ final class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage("java.util.logging..", "org.apache.commons.logging..")
             .because("there is one logging interface, SLF4J"));
+  }
+
+  private static List<String> linesOutsideMigration(String regex) throws IOException {
+    Pattern pattern = Pattern.compile(regex);
+    List<Path> roots = new ArrayList<>(List.of(Path.of("src/main/java")));
+    try (Stream<Path> modules = Files.list(Path.of("modules"))) {
+      modules.map(one -> one.resolve("src/main/java")).filter(Files::exists).forEach(roots::add);
+    }
+    assertThat(roots).hasSizeGreaterThan(5);
+    List<String> found = new ArrayList<>();
+    for (Path root : roots) {
+      try (Stream<Path> files = Files.walk(root)) {
+        for (Path file : files.filter(ArchitectureTest::isOutsideMigration).toList()) {
+          Files.readAllLines(file).stream()
+              .filter(pattern.asPredicate())
+              .forEach(line -> found.add(file + ": " + line.strip()));
+        }
+      }
+    }
+    return found;
+  }
+
+  private static boolean isOutsideMigration(Path file) {
+    return file.toString().endsWith(".java") && !file.toString().contains("/migration/");
   }
 
   /** Returns the directory or the jar that a class was loaded from. */

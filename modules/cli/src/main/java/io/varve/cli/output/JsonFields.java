@@ -39,16 +39,14 @@ public final class JsonFields extends ObjectNode {
   }
 
   private JsonNode node(Object field) {
-    if (field instanceof VarveKey key) {
-      return KeyEscaping.toJson(key.bytes());
-    } else if (field instanceof Long || field instanceof Integer) {
-      return numberNode(((Number) field).longValue());
-    } else if (field instanceof Boolean flag) {
-      return booleanNode(flag);
-    } else if (field instanceof List<?> items) {
-      return arrayNode().addAll(items.stream().map(this::node).toList());
-    }
-    return field instanceof JsonNode node ? node : stringNode(field.toString());
+    return switch (field) {
+      case VarveKey key -> KeyEscaping.toJson(key.bytes());
+      case Long _, Integer _ -> numberNode(((Number) field).longValue());
+      case Boolean flag -> booleanNode(flag);
+      case List<?> items -> arrayNode().addAll(items.stream().map(this::node).toList());
+      case JsonNode node -> node;
+      default -> stringNode(field.toString());
+    };
   }
 
   /** Parses a response that the client has kept as text. */
