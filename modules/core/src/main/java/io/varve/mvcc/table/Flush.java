@@ -66,12 +66,14 @@ public final class Flush {
 
   /** Adds rows that count as history, because they go when prune removes their commits. */
   public void addHistory(Consumer<StorageBatch> adder) {
-    long before = rows.bytes();
+    int before = rows.mutations().size();
     adder.accept(rows);
-    historyBytes += rows.bytes() - before;
+    for (StorageBatch.Mutation row : rows.mutations().subList(before, rows.mutations().size())) {
+      historyBytes += row.value() == null ? 0 : row.value().length;
+    }
   }
 
-  /** The bytes that {@link #addHistory} has added. */
+  /** The bytes of the values that {@link #addHistory} has added. */
   public long historyBytes() {
     return historyBytes;
   }
