@@ -86,10 +86,12 @@ export function unavailable(code: string, detail: string, mayHaveRun = false, ca
   return Object.assign(new UnavailableError({ code, detail }, { cause }), { mayHaveRun });
 }
 
+const OF_EARLIER_ATTEMPT = /^(IDEMPOTENCY_IN_PROGRESS|RESPONSE_EXPIRED|TRANSACTION_BUSY)$/;
+
 /** @internal */
 export function errorOf(problem: Problem, retryAfter?: string | null): VarveError {
   const { code, status = 0 } = problem;
-  const isOfEarlierAttempt = code === 'IDEMPOTENCY_IN_PROGRESS' || code === 'RESPONSE_EXPIRED';
+  const isOfEarlierAttempt = OF_EARLIER_ATTEMPT.test(code);
   if (status === 408 || status === 429 || (status >= 500 && status !== 507) || isOfEarlierAttempt) {
     const isRefusal = status === 429 || (status === 503 && code !== 'UNEXPECTED_RESPONSE');
     return Object.assign(new UnavailableError(problem), {

@@ -76,7 +76,7 @@ _BY_CODE = {
     "JOB_LOST": LeaseLostError,
 }
 _BY_STATUS = {401: UnauthenticatedError, 403: ForbiddenError}
-_OF_EARLIER_ATTEMPT = ("IDEMPOTENCY_IN_PROGRESS", "RESPONSE_EXPIRED")
+_OF_EARLIER_ATTEMPT = ("IDEMPOTENCY_IN_PROGRESS", "RESPONSE_EXPIRED", "TRANSACTION_BUSY")
 
 
 def finished(result: T) -> T:
