@@ -34,7 +34,7 @@ fit_memory() {
   fi
   heap_mib=$((memory_mib < 512 ? memory_mib / 3 : memory_mib * 2 / 5))
   ((memory_mib > 0)) || return 0
-  [[ $1 =~ -Xm[sx]|HeapSize|RAM ]] || memory_options+=("-Xmx${heap_mib}m" "-Xms$((memory_mib < 1024 ? 48 : 128))m")
+  [[ $1 =~ -Xm[sx]|HeapSize|RAM ]] || memory_options+=("-Xmx${heap_mib}m" "-Xms$((memory_mib < 768 ? 48 : 160))m")
   if ((memory_mib < 512)); then
     # The optimizing compiler takes 50 MB at times. Pages of the AOT cache that are not relocated can be read again.
     [[ $1 =~ Tiered ]] || memory_options+=(-XX:TieredStopAtLevel=1)
@@ -52,7 +52,11 @@ fit_memory() {
     local ratio=$((24576 / memory_mib))
     memory_options+=(-XX:+UseG1GC)
     [[ $1 =~ GCTimeRatio ]] || memory_options+=("-XX:GCTimeRatio=$((ratio < 1 ? 1 : ratio > 6 ? 6 : ratio))")
-    [[ ! $1 =~ XX:G1 ]] || return 0
+    # What survives one collection is mostly unflushed data, which would be copied many times before its flush.
+    [[ $1 =~ Tenuring ]] || memory_options+=(-XX:MaxTenuringThreshold=1)
+    [[ ! $1 =~ XX:[+-]?G1|InitiatingHeap ]] || return 0
+    # The heap shrinks until half of it is live. G1 would then mark it without a pause, from 45 % or less.
+    memory_options+=(-XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=65)
     # Where collections take too long, G1 would double the heap. Now it adds one small region at a time.
     memory_options+=(-XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0)
     ((heap_mib <= 4096)) || memory_options+=(-XX:G1HeapRegionSize=2m)

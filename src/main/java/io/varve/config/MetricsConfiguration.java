@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.checkpoint.CheckpointSettings;
 import io.varve.clock.StoreClock;
 import io.varve.config.settings.CheckpointProperties;
+import io.varve.config.settings.StoreProperties;
 import io.varve.config.settings.TransactionProperties;
 import io.varve.feed.FeedStats;
 import io.varve.jobs.FlushSignal;
@@ -142,13 +143,14 @@ final class MetricsConfiguration {
   }
 
   @Bean
-  MeterBinder processMeters(MemoryBudget memory, CheckpointSettings settings) {
+  MeterBinder processMeters(
+      MemoryBudget memory, StoreProperties store, CheckpointSettings settings) {
     return new ProcessMeters(
         new ProcessMeters.Versions(
             settings.varveVersion(),
             Runtime.version().toString(),
             RocksDbStorageService.engineVersion()),
-        memory.parts(),
+        memory.parts(store.cache().maxBytes().toBytes()),
         memory.limitBytes());
   }
 

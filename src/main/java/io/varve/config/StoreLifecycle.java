@@ -70,10 +70,12 @@ final class StoreLifecycle extends OneTimeLifecycle implements DisposableBean, E
   private void logMemory() {
     log.info(
         "Memory: the heap has {} MB, and grows with the load up to {} MB; the block cache up to {}"
-            + " MB. The limit is {} MB, from {}. A value may have {} KB",
+            + " MB, and the read cache takes spare memory up to {} MB. The limit is {} MB, from {}."
+            + " A value may have {} KB",
         Runtime.getRuntime().totalMemory() >> 20,
         Runtime.getRuntime().maxMemory() >> 20,
         memory.blockCacheBytes() >> 20,
+        settings.cache().maxBytes().toMegabytes(),
         memory.limitBytes() >> 20,
         memory.limitBytes() < MemoryLimit.machineBytes()
             ? MemoryLimit.VARIABLE

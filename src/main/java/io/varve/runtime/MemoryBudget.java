@@ -8,7 +8,7 @@ import org.springframework.util.unit.DataSize;
 /**
  * The memory that the process may need, and its limit.
  *
- * @param heapBytes the largest Java heap, which includes unflushed data and the read cache
+ * @param heapBytes the largest Java heap, which includes unflushed data
  * @param blockCacheBytes the block cache of the engine
  * @param writeBufferBytes all memtables that RocksDB may hold at a time, and the buffer of the Raft
  *     log
@@ -53,16 +53,20 @@ public record MemoryBudget(
     return Math.clamp(memory.limitBytes() / 2, LEAST_SLACK_BYTES, USUAL_SLACK_BYTES);
   }
 
-  /** The parts of the budget in bytes, by their names in the metric. */
-  public Map<String, Long> parts() {
+  /**
+   * The parts of the budget in bytes, by their names in the metric. The read cache has what the
+   * others leave, up to its maximum.
+   */
+  public Map<String, Long> parts(long maxCacheBytes) {
     return Map.of(
         "heap", heapBytes,
         "block_cache", blockCacheBytes,
+        "read_cache", Math.min(maxCacheBytes, Math.max(0, limitBytes - sum())),
         "write_buffers", writeBufferBytes,
         "slack", slackBytes);
   }
 
-  /** Returns the bytes of all parts. */
+  /** Returns the bytes of all parts but the read cache, which yields to them. */
   public long sum() {
     return heapBytes + blockCacheBytes + writeBufferBytes + slackBytes;
   }

@@ -19,9 +19,11 @@ import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.MvccSettings;
+import io.varve.mvcc.cache.CacheLimits;
 import io.varve.mvcc.holds.HoldLimits;
 import io.varve.mvcc.idempotency.IdempotencyLimits;
 import io.varve.mvcc.recovery.CommitLogOptions;
+import io.varve.runtime.SpareMemory;
 import io.varve.schedules.JobIntervals;
 import io.varve.security.AccessRules;
 import io.varve.security.SecurityProperties;
@@ -130,10 +132,12 @@ final class PropertiesTest {
     assertThat(
             mvcc()
                 .with(onALargeDisk)
+                .withCacheMaxBytes(64 << 20) // only a server knows its spare memory
                 .with(bind(StoreProperties.class, "varve").idempotency().toLimits(1L << 40, 0))
                 .with(new CommitLogOptions(mvcc().logs().directory(), 64 << 20)))
         .usingRecursiveComparison()
         .isEqualTo(MvccSettings.defaults(directory));
+    assertThat(mvcc().limits().cache().maxBytes()).isEqualTo(1 << 30);
     assertThat(engine()).isEqualTo(RocksDbSettings.defaults(directory.resolve("db")));
     assertThat(transactions())
         .usingRecursiveComparison()
@@ -197,7 +201,7 @@ final class PropertiesTest {
                 Durability.SYNC_ON_INTERVAL,
                 new MvccSettings.Limits(
                     new MemTableLimits(2 << 20, 3, 4 << 20),
-                    5 << 20,
+                    new CacheLimits(5 << 20, SpareMemory.isMeasurable() ? SpareMemory.ofThisProcess() : null),
                     new IdempotencyLimits(11, 12),
                     new HoldLimits(100, Duration.ofSeconds(14))),
                 new MvccSettings.History(

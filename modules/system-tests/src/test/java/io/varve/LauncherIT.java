@@ -284,7 +284,7 @@ final class LauncherIT {
   @ParameterizedTest
   @CsvSource({
     "'',    '',          -Xmx3276m -XX:+UseG1GC -XX:GCTimeRatio=3,            Tiered",
-    "'',    '',          -Xms128m -XX:G1ExpandByPercentOfAvailable=0,         RegionSize",
+    "'',    '',          -Xms160m -XX:G1ExpandByPercentOfAvailable=0,         RegionSize",
     "64G,   '',          -Xmx3276m,                                           Tiered",
     "1G,    '',          -Xmx409m -XX:+UseG1GC,                               Tiered",
     "768M,  '',          -Xmx307m -XX:+UseG1GC,                               Serial",

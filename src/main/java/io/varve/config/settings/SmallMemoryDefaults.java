@@ -7,6 +7,7 @@ import static io.varve.config.settings.DerivedLimits.SERVICE_HEAP_BYTES;
 
 import io.varve.runtime.MemoryBudget;
 import io.varve.runtime.MemoryLimit;
+import io.varve.runtime.SpareMemory;
 import io.varve.store.DataDirectory;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -22,11 +23,12 @@ import org.springframework.core.env.MapPropertySource;
  * Lowers defaults for a process with little memory, so that a container only needs a limit, and for
  * a small disk.
  *
- * <p>Each kind of data in the heap gets a share of the heap. RocksDB's block cache gets at most
- * three quarters of the memory that remains after the heap and the {@link MemoryBudget#slackBytes
- * slack}. On disk, two flushes, the data that waits for a flush, and a compaction must fit into the
- * reserve, which is an eighth of a small disk. A default that fits is not changed. Explicit
- * settings always win, because the lowered defaults are the last property source.
+ * <p>Each kind of data in the heap gets a share of the heap. RocksDB's block cache is mainly for
+ * indexes, and gets a sixteenth of the memory, but at most three quarters of the memory that
+ * remains after the heap and the {@link MemoryBudget#slackBytes slack}. On disk, two flushes, the
+ * data that waits for a flush, and a compaction must fit into the reserve, which is an eighth of a
+ * small disk. A default that fits is not changed. Explicit settings always win, because the lowered
+ * defaults are the last property source.
  */
 final class SmallMemoryDefaults implements EnvironmentPostProcessor {
   private static final String SOURCE = "varve-small-memory";
@@ -53,7 +55,7 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
   private static final Setting MEMTABLE =
       new Setting("varve.memtable.max-bytes", 256 * MIB, 8 * MIB);
   private static final Setting FLUSH = new Setting("varve.flush.max-bytes", 64 * MIB, 5 * MIB);
-  private static final Setting CACHE = new Setting("varve.cache.max-bytes", 64 * MIB, MIB);
+  private static final Setting CACHE = new Setting("varve.cache.max-bytes", 1024 * MIB, MIB);
   private static final Setting BLOCK_CACHE =
       new Setting("varve.rocksdb.block-cache", 128 * MIB, 8 * MIB);
   private static final Setting META_BUFFER =
@@ -131,15 +133,18 @@ final class SmallMemoryDefaults implements EnvironmentPostProcessor {
         Math.clamp((heapBytes - FIXED_HEAP_BYTES) / 3, heapBytes / 10, heapBytes / 4);
     MEMTABLE.put(values, Math.min(memtableBytes, Math.max(16 * MIB, diskBytes / 16)));
     FLUSH.put(values, Math.min(heapBytes / 16, diskBytes / 128));
-    CACHE.put(values, heapBytes / 16);
     COUNTS.forEach(count -> count.put(values, heapBytes));
     // Watchers that do not read hold their buffers, beside all that the service itself needs.
     WATCHERS.put(
         values, Math.clamp(2 * (heapBytes - SERVICE_HEAP_BYTES), heapBytes / 4, heapBytes));
     VALUE.put(values, new DerivedLimits(heapBytes, diskBytes).valueBytes());
     long engineBytes = MemoryBudget.engineBytes(memory);
+    // Where the spare memory is known, the cache takes only that much of its maximum.
+    CACHE.put(values, (SpareMemory.isMeasurable() ? memory.limitBytes() : engineBytes) * 2 / 3);
+    long forIndexes = Math.max(32 * MIB, memory.limitBytes() / 16);
     // The rest is for pages of the commit log.
-    BLOCK_CACHE.put(values, Math.min(engineBytes * 3 / 4, engineBytes - BUFFER_BYTES));
+    long fitting = Math.min(engineBytes * 3 / 4, engineBytes - BUFFER_BYTES);
+    BLOCK_CACHE.put(values, Math.min(forIndexes, fitting));
     META_BUFFER.put(values, engineBytes / 64);
     return values;
   }

@@ -8,8 +8,10 @@ import io.varve.model.Key;
 import io.varve.model.api.Durability;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.mvcc.MvccSettings;
+import io.varve.mvcc.cache.CacheLimits;
 import io.varve.mvcc.holds.HoldLimits;
 import io.varve.mvcc.idempotency.IdempotencyLimits;
+import io.varve.runtime.SpareMemory;
 import io.varve.security.access.KeyPrefixParser;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.store.DataDirectory;
@@ -136,10 +138,10 @@ public record StoreProperties(
   /**
    * The read cache.
    *
-   * @param maxBytes maximum heap memory for the cache of versions that were recently flushed to SST
-   *     files or read from them
+   * @param maxBytes maximum memory of the read cache, which lies outside the heap and takes only
+   *     the memory that the process can spare
    */
-  public record Cache(@DefaultValue("64MB") DataSize maxBytes) {
+  public record Cache(@DefaultValue("1024MB") DataSize maxBytes) {
     public Cache {
       var check = new ValueCheck("varve.cache");
       check.atLeast("max-bytes", maxBytes, "0B");
@@ -373,7 +375,10 @@ public record StoreProperties(
         .with(
             new MemTableLimits(
                 flush.maxBytes().toBytes(), flush.maxCommits(), memtable.maxBytes().toBytes()))
-        .withCacheMaxBytes(cache.maxBytes().toBytes())
+        .with(
+            new CacheLimits(
+                cache.maxBytes().toBytes(),
+                SpareMemory.isMeasurable() ? SpareMemory.ofThisProcess() : null))
         .with(prune.toPolicy())
         .with(log)
         .withAcceptDataLoss(recovery.acceptDataLoss())

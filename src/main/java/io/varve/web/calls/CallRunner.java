@@ -70,20 +70,26 @@ public final class CallRunner {
                       call.markAdmitted();
                       operation.serve(call);
                     });
-            if (call.isDeferred()) {
-              call.resumeLater(
-                  rest ->
-                      complete(
-                          call,
-                          () -> {
-                            passage.resume(rest);
-                            return true;
-                          }));
-              return false;
-            }
+            return hasEnded(call, passage);
           }
           return true;
         });
+  }
+
+  /** Returns false if the call is deferred, and then arranges for its rest. */
+  private boolean hasEnded(MessageCall call, CallPipeline.Passage passage) {
+    if (!call.isDeferred()) {
+      return true;
+    }
+    call.resumeLater(
+        rest ->
+            complete(
+                call,
+                () -> {
+                  passage.resume(rest);
+                  return hasEnded(call, passage);
+                }));
+    return false;
   }
 
   /**

@@ -151,11 +151,11 @@ record ForwardedCallHandler(
     }
 
     @Override
-    protected void send(byte[] body, boolean isLast) throws IOException {
+    protected void send(byte[] bytes, int offset, int count, boolean isLast) throws IOException {
       ForwardResponse.Builder part =
           ForwardResponse.newBuilder()
               .setPart(isLast ? ForwardResponse.Part.LAST : ForwardResponse.Part.MORE)
-              .setBody(ByteString.copyFrom(body));
+              .setBody(ByteString.copyFrom(bytes, offset, count));
       responder.send(
           isCommitted() ? part : part.setStatus(status()).addAllHeaders(responseHeaders));
     }

@@ -22,6 +22,7 @@ public abstract class MessageCall extends ApiCall {
   private final byte[] body;
   private final int partBytes;
   private byte[] buffer = EMPTY;
+  private int start;
   private int buffered;
   private long responseBytes;
   private int status = HttpStatus.OK.value();
@@ -42,24 +43,31 @@ public abstract class MessageCall extends ApiCall {
   protected abstract DataRoute operation();
 
   /** Sends a part of the response. Blocks while the client does not read. */
-  protected abstract void send(byte[] part, boolean isLast) throws IOException;
+  protected abstract void send(byte[] bytes, int offset, int count, boolean isLast)
+      throws IOException;
 
   /** Tells the client that the response has broken off. */
   protected abstract void abort();
 
-  /** Runs {@code rest} once the commit that this call was deferred for is settled. */
+  /** Runs {@code rest} after the event that this call was deferred for. */
   protected void resumeLater(Consumer<Step> rest) {
     throw new IllegalStateException("This call was not deferred.");
   }
 
   final void finish() throws IOException {
-    send(takeBuffer(), true);
+    sendBuffer(/* isLast= */ true);
   }
 
-  private byte[] takeBuffer() {
-    byte[] part = buffered == buffer.length ? buffer : Arrays.copyOf(buffer, buffered);
+  private void sendBuffer(boolean isLast) throws IOException {
+    byte[] bytes = buffer;
+    int offset = start;
+    int count = buffered;
     discardResponse();
-    return part;
+    try {
+      send(bytes, offset, count, isLast);
+    } finally {
+      isCommitted |= !isLast;
+    }
   }
 
   /** Notes that the rate limit of this node has admitted the call. */
@@ -108,6 +116,7 @@ public abstract class MessageCall extends ApiCall {
   @Override
   public final void discardResponse() {
     buffer = EMPTY;
+    start = 0;
     buffered = 0;
   }
 
@@ -132,16 +141,26 @@ public abstract class MessageCall extends ApiCall {
     };
   }
 
+  /** Sends the parts straight from the array. */
+  @Override
+  public final void respondWith(String contentType, byte[] whole) throws IOException {
+    var _ = respond(contentType, whole.length);
+    responseBytes += whole.length;
+    for (int offset = 0; offset < whole.length; offset += partBytes) {
+      if (offset > 0) {
+        sendBuffer(/* isLast= */ false);
+      }
+      buffer = whole;
+      start = offset;
+      buffered = Math.min(partBytes, whole.length - offset);
+    }
+  }
+
   private void append(byte[] bytes, int offset, int count) throws IOException {
     responseBytes += count;
     for (int done = 0; done < count; ) {
       if (buffered == partBytes) {
-        byte[] part = takeBuffer();
-        try {
-          send(part, false);
-        } finally {
-          isCommitted = true;
-        }
+        sendBuffer(/* isLast= */ false);
       }
       int piece = Math.min(count - done, partBytes - buffered);
       if (buffered + piece > buffer.length) {

@@ -117,10 +117,9 @@ public final class EntryResponseWriter {
       // Stored values are untrusted: a browser must not run them as content of this service.
       call.setHeader(SecurityHeaders.CONTENT_SECURITY_POLICY, SecurityHeaders.STORED_VALUE_POLICY);
       String stored = entry.value().contentType();
-      call.respond(
-              stored == null ? MediaType.APPLICATION_OCTET_STREAM_VALUE : stored,
-              entry.value().length())
-          .write(entry.value().array());
+      call.respondWith(
+          stored == null ? MediaType.APPLICATION_OCTET_STREAM_VALUE : stored,
+          entry.value().array());
     }
   }
 }

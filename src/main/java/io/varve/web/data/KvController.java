@@ -20,6 +20,8 @@ import io.varve.web.data.write.WriteExecutor;
 import io.varve.web.data.write.WriteResponse;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.Representation;
+import io.varve.web.limits.Bulkhead;
+import io.varve.web.limits.Bulkheads;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResponseHeaders;
 import io.varve.web.openapi.ApiResult;
@@ -29,6 +31,7 @@ import io.varve.web.request.ApiCall;
 import io.varve.web.request.DataCall;
 import io.varve.web.request.ServedBy;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -48,7 +51,8 @@ record KvController(
     TransactionOptions options,
     EntryResponseWriter responses,
     ValueBodyReader values,
-    WriteExecutor writes) {
+    WriteExecutor writes,
+    Bulkheads bulkheads) {
   private static final int OK = 200;
   private static final int CREATED = 201;
 
@@ -65,7 +69,7 @@ record KvController(
     QueryParameters query = call.query();
     Representation.Negotiation negotiation =
         Representation.of(call.headers(HttpHeaders.ACCEPT), query);
-    responses.write(call, responses.read(call, key, query), negotiation);
+    afterPrefetch(call, () -> responses.write(call, responses.read(call, key, query), negotiation));
   }
 
   @Operation(summary = "Write a key")
@@ -88,7 +92,7 @@ record KvController(
     call.caller().require(Action.WRITE, key);
     Preconditions preconditions = Preconditions.of(call);
     Put put = new Put(key, values.read(call));
-    writes.run(call, command(put, preconditions));
+    afterPrefetch(call, () -> writes.run(call, command(put, preconditions)));
   }
 
   @Operation(
@@ -103,7 +107,36 @@ record KvController(
     Key key = call.key();
     call.caller().require(Action.WRITE, key);
     Preconditions preconditions = Preconditions.of(call);
-    writes.run(call, command(new Delete(key), preconditions));
+    afterPrefetch(call, () -> writes.run(call, command(new Delete(key), preconditions)));
+  }
+
+  private interface KeyAccess {
+    void run() throws IOException;
+  }
+
+  /** Accesses the key of an authorized call. A call without a thread first waits for the disk. */
+  private void afterPrefetch(ApiCall call, KeyAccess access) throws IOException {
+    if (!call.needsPrefetch()) {
+      access.run();
+      return;
+    }
+    Bulkhead.Permit permit = bulkheads.enterRead();
+    try {
+      CompletableFuture<?> read = transactions.prefetch(call.key());
+      call.defer(
+          listener -> {
+            var _ =
+                read.whenComplete(
+                    (_, _) -> {
+                      permit.close();
+                      listener.run();
+                    });
+          },
+          access::run);
+    } catch (RuntimeException | Error e) {
+      permit.close();
+      throw e;
+    }
   }
 
   /** Returns the put or delete of one key. Its result is whether the key existed. */

@@ -9,8 +9,6 @@ import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.security.Identity;
-import io.varve.store.MvccTransactionManager;
-import io.varve.txn.Pending;
 import io.varve.web.calls.MessageCall;
 import io.varve.web.routing.DataRoute;
 import java.io.IOException;
@@ -40,9 +38,10 @@ final class FrameCall extends MessageCall {
   private final Frame response;
   private @Nullable Key key;
   private boolean mayDefer;
+  private boolean prefetches;
   private boolean isCharged;
   private boolean isFree;
-  private @Nullable Pending<?> commit;
+  private @Nullable Consumer<Runnable> event;
   private @Nullable Step rest;
 
   /** Throws if the frame is no call. Then the client is at fault, and not its application. */
@@ -69,8 +68,13 @@ final class FrameCall extends MessageCall {
     return sent.id();
   }
 
-  /** Whether this call can run without waiting. A write is then deferred until it is logged. */
-  boolean prepareToRunAtOnce() {
+  /**
+   * Whether this call can run without waiting. It is then deferred until its key is in memory, and
+   * a write until it is logged.
+   *
+   * @param isAlone whether the call may as well read the disk itself, since it holds up no other
+   */
+  boolean prepareToRunAtOnce(boolean isAlone) {
     FrameServer.Services server = connection.services();
     String text = sent.get(Field.KEY);
     boolean isPlain =
@@ -80,19 +84,30 @@ final class FrameCall extends MessageCall {
             && sent.get(Field.FENCE_KEY) == null
             && sent.get(Field.IF_MATCH) == null
             && sent.get(Field.IF_NONE_MATCH) == null;
-    boolean isQuick =
-        isPlain
-            && !server.runner().needsOtherNodes(this)
-            && (isRead() || server.runner().allowsDeferral())
-            && server.bulkheads().admitsAtOnce(isRead())
-            && isInMemory(server.transactions());
-    mayDefer = isQuick && !isRead();
-    return isQuick;
+    if (!isPlain
+        || server.runner().needsOtherNodes(this)
+        || !server.bulkheads().admitsAtOnce(isRead())) {
+      return false;
+    }
+    boolean allowsDeferral = server.runner().allowsDeferral();
+    if (isInMemory(isRead())) {
+      mayDefer = allowsDeferral && !isRead();
+      return mayDefer || isRead();
+    }
+    // A large value is not prefetched, so its read needs a thread if its place is known.
+    prefetches =
+        allowsDeferral
+            && !isAlone
+            && !opcode.takesTransaction()
+            && !(isRead() && isInMemory(/* needsValue= */ false))
+            && server.bulkheads().admitsAtOnce(/* isRead= */ true);
+    mayDefer = prefetches && !isRead();
+    return prefetches;
   }
 
-  private boolean isInMemory(MvccTransactionManager transactions) {
+  private boolean isInMemory(boolean needsValue) {
     try {
-      return transactions.isInMemory(key());
+      return connection.services().transactions().isInMemory(key(), needsValue);
     } catch (StoreException _) {
       return false; // the operation gets the same error, and reports it
     }
@@ -250,8 +265,13 @@ final class FrameCall extends MessageCall {
   }
 
   @Override
-  public void defer(Pending<?> pending, Step step) {
-    commit = pending;
+  public boolean needsPrefetch() {
+    return prefetches;
+  }
+
+  @Override
+  public void defer(Consumer<Runnable> awaited, Step step) {
+    event = awaited;
     rest = step;
   }
 
@@ -264,14 +284,30 @@ final class FrameCall extends MessageCall {
   protected void resumeLater(Consumer<Step> continuation) {
     Step step = Objects.requireNonNull(rest);
     rest = null;
-    Objects.requireNonNull(commit)
-        .whenSettled(() -> connection.submit(() -> continuation.accept(step)));
+    Runnable task = () -> continuation.accept(step);
+    Runnable next = prefetches ? () -> runAfterPrefetch(task) : task;
+    prefetches = false;
+    Objects.requireNonNull(event).accept(() -> connection.submit(next));
+  }
+
+  private void runAfterPrefetch(Runnable task) {
+    if (isInMemory(isRead()) && connection.services().bulkheads().admitsAtOnce(isRead())) {
+      task.run();
+      return;
+    }
+    EventLoop.start(
+        () -> {
+          if (isRead()) {
+            connection.awaitRoom();
+          }
+          task.run();
+        });
   }
 
   @Override
-  protected void send(byte[] part, boolean isLast) throws IOException {
+  protected void send(byte[] bytes, int offset, int count, boolean isLast) throws IOException {
     Frame frame = isLast ? response : new Frame(id(), Frame.MORE);
-    frame.setBody(part);
+    frame.setBody(bytes, offset, count);
     if (isLast) {
       frame.setCode(status());
       connection.respond(this, frame);

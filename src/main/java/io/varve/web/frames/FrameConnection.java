@@ -281,7 +281,7 @@ final class FrameConnection {
     int others = calls.getAndIncrement();
     loneCalls = others == 0 && output.isEmpty() ? Math.min(loneCalls + 1, LONE_CALLS) : 0;
     Runnable task = () -> server.services().runner().run(call);
-    if (!loop.hasOverdueTask() && call.prepareToRunAtOnce()) {
+    if (!loop.hasOverdueTask() && call.prepareToRunAtOnce(loneCalls == LONE_CALLS)) {
       loop.run(task, /* isShort= */ true);
     } else if (loneCalls == LONE_CALLS && !call.mayWaitLong()) {
       loop.run(task, /* isShort= */ false);

@@ -4,12 +4,14 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.client.internal.frames.WebSockets;
 import io.varve.web.tomcat.UpgradedSocket;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The frames that wait to be written to one connection, in bounded memory. Thread-safe. */
@@ -146,10 +148,10 @@ final class FrameOutput {
     lock.unlock();
     try {
       if (!all.isEmpty()) {
-        socket.write(WebSockets.message(WebSockets.BINARY, all, null));
+        socket.write(message(all));
       }
       if (last != null) {
-        socket.write(last);
+        socket.write(ByteBuffer.wrap(last));
       }
     } catch (IOException | RuntimeException _) {
       socket.close();
@@ -159,5 +161,17 @@ final class FrameOutput {
       taken.signalAll();
       onRelief.run();
     }
+  }
+
+  /** Returns the parts of one message. Small frames are joined, and large ones are not copied. */
+  private static ByteBuffer[] message(List<byte[]> frames) {
+    int length = 0;
+    for (byte[] frame : frames) {
+      length += frame.length;
+    }
+    return length / frames.size() <= LARGE_BYTES
+        ? new ByteBuffer[] {ByteBuffer.wrap(WebSockets.message(WebSockets.BINARY, frames, null))}
+        : Stream.concat(Stream.of(WebSockets.head(length)), frames.stream().map(ByteBuffer::wrap))
+            .toArray(ByteBuffer[]::new);
   }
 }

@@ -49,6 +49,11 @@ public final class Bulkheads {
     return writes.run(call);
   }
 
+  /** Admits a read whose result is awaited later. */
+  public Bulkhead.Permit enterRead() {
+    return reads.acquire();
+  }
+
   /** Admits a transaction whose commit is awaited later. */
   public Bulkhead.Permit enterWrite() {
     return writes.acquire();

@@ -5,7 +5,6 @@ import io.varve.model.Key;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.history.Attribution;
-import io.varve.txn.Pending;
 import io.varve.web.http.KeyParser;
 import io.varve.web.http.MessageHeader;
 import io.varve.web.http.PercentEncoding;
@@ -147,6 +146,11 @@ public abstract class ApiCall implements RevisionHeaders.Target {
   public abstract OutputStream respond(@Nullable String contentType, long length)
       throws IOException;
 
+  /** Responds like {@link #respond} with a whole body, which must not change afterward. */
+  public void respondWith(String contentType, byte[] body) throws IOException {
+    respond(contentType, body.length).write(body);
+  }
+
   /** Whether a part of the response has been sent, so that no error can replace it. */
   public abstract boolean isCommitted();
 
@@ -160,8 +164,17 @@ public abstract class ApiCall implements RevisionHeaders.Target {
     return false;
   }
 
-  /** Leaves the rest of this call until {@code commit} is settled. The operation then returns. */
-  public void defer(Pending<?> commit, Step rest) {
+  /** Whether this call has no thread of its own, and must {@link #defer} until its key is read. */
+  public boolean needsPrefetch() {
+    return false;
+  }
+
+  /**
+   * Leaves the rest of this call until an event. The operation then returns.
+   *
+   * @param event takes a listener, and runs it once
+   */
+  public void defer(Consumer<Runnable> event, Step rest) {
     throw new IllegalStateException("This call waits on its own thread.");
   }
 

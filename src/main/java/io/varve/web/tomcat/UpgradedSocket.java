@@ -11,6 +11,7 @@ import java.util.function.Function;
 import org.apache.coyote.http11.upgrade.InternalHttpUpgradeHandler;
 import org.apache.coyote.http11.upgrade.UpgradeInfo;
 import org.apache.tomcat.util.net.AbstractEndpoint.Handler.SocketState;
+import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.SSLSupport;
 import org.apache.tomcat.util.net.SocketEvent;
 import org.apache.tomcat.util.net.SocketWrapperBase;
@@ -56,9 +57,16 @@ public final class UpgradedSocket implements InternalHttpUpgradeHandler {
   }
 
   /** Writes all bytes. Throws if the client reads nothing for 20 seconds. */
-  public void write(byte[] bytes) throws IOException {
-    socket().write(true, bytes, 0, bytes.length);
-    socket().flush(true);
+  public void write(ByteBuffer... parts) throws IOException {
+    // Tomcat would copy the bytes, and make a system call for each 8 KB. It gets what is left over.
+    var channel = (NioChannel) socket().getSocket();
+    var _ = channel.write(parts);
+    if (parts[parts.length - 1].hasRemaining() || channel.getOutboundRemaining() > 0) {
+      for (ByteBuffer part : parts) {
+        socket().write(true, part);
+      }
+      socket().flush(true);
+    }
   }
 
   public boolean isClosed() {

@@ -8,6 +8,7 @@ import io.varve.evm.ChainSettings;
 import io.varve.evm.EvmMemoryBudget;
 import io.varve.runtime.MemoryBudget;
 import io.varve.runtime.MemoryLimit;
+import io.varve.runtime.SpareMemory;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.txn.bulk.AdaptiveBatchSettings;
 import io.varve.txn.options.TransactionLimits;
@@ -143,7 +144,8 @@ final class SmallMemoryDefaultsTest {
     assertThat(store.memtable().maxBytes().toBytes()).isEqualTo(205 * MIB / 10);
     assertThat(flush.maxBytes().toBytes()).isEqualTo(205 * MIB / 16);
     assertThat(flush.maxBytes()).isGreaterThan(flush.minBytes());
-    assertThat(store.cache().maxBytes().toBytes()).isEqualTo(205 * MIB / 16);
+    assertThat(store.cache().maxBytes().toBytes())
+        .isEqualTo((SpareMemory.isMeasurable() ? 512 : 107) * MIB * 2 / 3);
 
     assertThat(derived(205).openTransactionBytes(new TransactionLimits(1, 1, 1, 8 * MIB, 1)))
         .isEqualTo(205 * MIB / 8);

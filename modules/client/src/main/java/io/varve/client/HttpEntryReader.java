@@ -70,7 +70,8 @@ final class HttpEntryReader implements EntryReader {
       return Optional.empty();
     }
     long revision = response.header("ETag").map(EntityTag::revisionOf).orElse(0L);
-    return Optional.of(new VarveEntry(key, response.value(), revision, response.storeId()));
+    return Optional.of(
+        new VarveEntry(key, response.value(VarveValue::wrap), revision, response.storeId()));
   }
 
   @Override

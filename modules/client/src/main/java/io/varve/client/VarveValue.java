@@ -61,6 +61,11 @@ public final class VarveValue {
     return new VarveValue(bytes.clone(), contentType, null);
   }
 
+  /** Takes an array over, without copying it. */
+  static VarveValue wrap(byte[] bytes, @Nullable String contentType) {
+    return new VarveValue(bytes, contentType, null);
+  }
+
   /** Returns a copy of this value with the given content type, such as {@code image/png}. */
   public VarveValue as(String newContentType) {
     return new VarveValue(bytes, newContentType, expires);

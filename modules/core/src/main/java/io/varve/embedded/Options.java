@@ -191,18 +191,18 @@ public final class Options {
    * @param unflushedBytes the heap for commits that are not flushed yet, at least 4 MiB. A flush
    *     begins at a quarter of this size, and recently flushed commits can take as much again. The
    *     default is an eighth of the heap, and at most 256 MiB.
-   * @param readCacheBytes the heap for recently used entries. The default is a sixteenth of the
-   *     heap, and at most 64 MiB.
+   * @param readCacheBytes the memory outside the heap for recently used entries. The default is a
+   *     sixteenth of the heap, and at most 64 MiB.
    * @param blockCacheBytes the memory outside the heap for blocks of the sorted files. The default
    *     is 128 MiB.
    * @return the modified copy
-   * @throws IllegalArgumentException if an argument is negative or too small, or if the first two
-   *     exceed the heap
+   * @throws IllegalArgumentException if an argument is negative or too small, or if the first
+   *     exceeds the heap
    */
   public Options withMemory(long unflushedBytes, long readCacheBytes, long blockCacheBytes) {
     long heapBytes = Runtime.getRuntime().maxMemory();
     requireBetween("unflushedBytes", unflushedBytes, 4 * MEBIBYTE, heapBytes);
-    requireBetween("readCacheBytes", readCacheBytes, 0L, heapBytes - unflushedBytes);
+    requireBetween("readCacheBytes", readCacheBytes, 0L, Long.MAX_VALUE);
     requireBetween("blockCacheBytes", blockCacheBytes, 0L, Long.MAX_VALUE);
     var changed = new Memory(unflushedBytes, readCacheBytes, blockCacheBytes);
     return new Options(

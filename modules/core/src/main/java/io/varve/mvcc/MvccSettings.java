@@ -6,6 +6,7 @@ import io.varve.model.api.Durability;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.TemporaryKeys;
+import io.varve.mvcc.cache.CacheLimits;
 import io.varve.mvcc.holds.HoldLimits;
 import io.varve.mvcc.idempotency.IdempotencyLimits;
 import io.varve.mvcc.recovery.CommitLogOptions;
@@ -40,19 +41,19 @@ public record MvccSettings(
    * How much a store may hold.
    *
    * @param memTables how large unflushed data may grow
-   * @param cacheMaxBytes heap bytes of the read cache
+   * @param cache how large the read cache may grow
    * @param idempotency how many idempotency records may be stored
    * @param holds how many revisions may be held, and for how long
    */
   public record Limits(
       MemTableLimits memTables,
-      long cacheMaxBytes,
+      CacheLimits cache,
       IdempotencyLimits idempotency,
       HoldLimits holds) {
     private Limits replacing(Object changed) {
       return new Limits(
           changed instanceof MemTableLimits other ? other : memTables,
-          changed instanceof Long other ? other : cacheMaxBytes,
+          changed instanceof CacheLimits other ? other : cache,
           changed instanceof IdempotencyLimits other ? other : idempotency,
           changed instanceof HoldLimits other ? other : holds);
     }
@@ -74,14 +75,18 @@ public record MvccSettings(
     }
   }
 
-  /** The defaults of the service, for a store in {@code directory}. */
+  /** The defaults of the service, but with a small read cache, for a store in {@code directory}. */
   public static MvccSettings defaults(Path directory) {
     var memTables = new MemTableLimits(64 * MEBIBYTE, 1_000_000, 256 * MEBIBYTE);
     var log = new LogRetention(Duration.ofHours(1), 1L << 30);
     return new MvccSettings(
         directory,
         Durability.SYNC_ON_COMMIT,
-        new Limits(memTables, 64 * MEBIBYTE, IdempotencyLimits.DEFAULTS, HoldLimits.DEFAULTS),
+        new Limits(
+            memTables,
+            new CacheLimits(64 * MEBIBYTE, null),
+            IdempotencyLimits.DEFAULTS,
+            HoldLimits.DEFAULTS),
         new History(RetentionPolicy.DEFAULTS, log, TemporaryKeys.NONE),
         false,
         REVISION_BLOCK,
@@ -130,9 +135,13 @@ public record MvccSettings(
     return replacing(history.replacing(changed));
   }
 
-  /** These settings, with a read cache of this many heap bytes. */
-  public MvccSettings withCacheMaxBytes(long changed) {
+  public MvccSettings with(CacheLimits changed) {
     return replacing(limits.replacing(changed));
+  }
+
+  /** These settings, with a read cache of this many bytes. */
+  public MvccSettings withCacheMaxBytes(long changed) {
+    return with(new CacheLimits(changed, null));
   }
 
   /**

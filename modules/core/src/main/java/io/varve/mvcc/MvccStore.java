@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -239,8 +240,13 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /** Whether the newest version of {@code key}, or its absence, is known without the tables. */
-  public boolean isInMemory(Key key) {
-    return snapshots.isInMemory(key);
+  public boolean isInMemory(Key key, boolean needsValue) {
+    return snapshots.isInMemory(key, needsValue);
+  }
+
+  /** Tries to bring {@code key} into memory, in the background. */
+  public CompletableFuture<?> prefetch(Key key) {
+    return snapshots.prefetch(key);
   }
 
   /** Syncs the log up to the newest visible revision. A failed sync is not tried again. */

@@ -19,6 +19,7 @@ import io.varve.model.api.StoreException;
 import io.varve.model.history.SafePoints;
 import io.varve.model.status.StorageStats;
 import io.varve.model.status.StoreStatus;
+import io.varve.mvcc.cache.ReadCache;
 import io.varve.mvcc.coordination.CoordinationTable;
 import io.varve.mvcc.erasure.ErasureTable;
 import io.varve.mvcc.expiry.ExpiryTable;
@@ -42,7 +43,6 @@ import io.varve.mvcc.prune.RetentionTable;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.CommitTimes;
 import io.varve.mvcc.read.LogPins;
-import io.varve.mvcc.read.ReadCache;
 import io.varve.mvcc.read.RevisionLookup;
 import io.varve.mvcc.read.SnapshotManager;
 import io.varve.mvcc.read.SnapshotRegistry;
@@ -101,6 +101,7 @@ final class StoreParts {
   final List<Table> recovered;
 
   final MemTables memTables;
+  final ReadCache cache;
   final SnapshotRegistry registry;
   final RevisionLookup lookup;
   final SnapshotManager snapshots;
@@ -177,7 +178,7 @@ final class StoreParts {
             commitLock, reservation(meta, settings), clock, settings.revisionBlock());
     registry = new SnapshotRegistry(new UnchangedKeysCheck(commitLog)::noneBetween);
     times = new CommitTimes(memTables, watermarks, new TimeIndex(storage));
-    ReadCache cache = new ReadCache(settings.limits().cacheMaxBytes());
+    cache = new ReadCache(settings.limits().cache());
     LogPins pins = new LogPins(clock);
     tables = new VersionTables(storage);
     lookup = new RevisionLookup(watermarks, lost, times, new ClockErrorTable(storage), clock);

@@ -5,6 +5,7 @@ import io.varve.commit.RevisionAllocator;
 import io.varve.commit.StoreStateMachine;
 import io.varve.model.Invariant;
 import io.varve.model.status.StoreState;
+import io.varve.mvcc.cache.ReadCache;
 import io.varve.mvcc.recovery.OpenedLog;
 import io.varve.mvcc.recovery.SyncedRevisionFile;
 import io.varve.storage.ReadOnlyStorage;
@@ -15,6 +16,7 @@ final class StoreShutdown {
   private final StoreStateMachine state;
   private final StorageService storage;
   private final ReadOnlyStorage readOnlyStorage;
+  private final ReadCache cache;
   private final OpenedLog openedLog;
   private final SyncedRevisionFile syncedFile;
   private final RevisionAllocator revisions;
@@ -25,6 +27,7 @@ final class StoreShutdown {
     this.state = parts.state;
     this.storage = parts.storage;
     this.readOnlyStorage = parts.readOnlyStorage;
+    this.cache = parts.cache;
     this.openedLog = parts.openedLog;
     this.syncedFile = parts.syncedFile;
     this.revisions = parts.revisions;
@@ -80,7 +83,8 @@ final class StoreShutdown {
   }
 
   private void closeEngine() {
-    try (storage) {
+    try (cache;
+        storage) {
       readOnlyStorage.close(); // the engine would wait for its cursors
     }
   }

@@ -34,6 +34,11 @@ public interface StorageService extends AutoCloseable {
   /** Returns the value of {@code key}, or null. */
   byte @Nullable [] get(ColumnFamily family, byte[] key);
 
+  /** Returns the value of each key, or null. The keys need not be read at the same moment. */
+  default List<byte @Nullable []> getAll(ColumnFamily family, List<byte[]> keys) {
+    return keys.stream().<byte @Nullable []>map(key -> get(family, key)).toList();
+  }
+
   /**
    * Returns the first row at or above {@code from} and below {@code to}, or null. Takes one seek.
    */

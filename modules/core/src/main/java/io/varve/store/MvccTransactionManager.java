@@ -35,6 +35,7 @@ import io.varve.txn.options.TransactionLimits;
 import io.varve.txn.options.TransactionOptions;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -222,6 +223,15 @@ public interface MvccTransactionManager {
 
   /**
    * Returns whether the newest version of {@code key}, or its absence, is known without the disk.
+   *
+   * @param needsValue false if the revision and the expiry of the version suffice
    */
-  boolean isInMemory(Key key);
+  boolean isInMemory(Key key, boolean needsValue);
+
+  /**
+   * Tries to bring {@code key} into memory, together with other keys that are wanted now. Of a
+   * large value, only the place is read. The caller may ignore a failure, which its read then
+   * reports.
+   */
+  CompletableFuture<?> prefetch(Key key);
 }

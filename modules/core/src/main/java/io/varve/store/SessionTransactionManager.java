@@ -38,6 +38,7 @@ import io.varve.txn.options.TransactionLimits;
 import io.varve.txn.options.TransactionOptions;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -228,7 +229,12 @@ public final class SessionTransactionManager implements MvccTransactionManager {
   }
 
   @Override
-  public boolean isInMemory(Key key) {
-    return scope.latest().store().isInMemory(key);
+  public boolean isInMemory(Key key, boolean needsValue) {
+    return scope.latest().store().isInMemory(key, needsValue);
+  }
+
+  @Override
+  public CompletableFuture<?> prefetch(Key key) {
+    return store().prefetch(key);
   }
 }

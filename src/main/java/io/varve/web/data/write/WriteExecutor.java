@@ -135,7 +135,7 @@ public final class WriteExecutor {
       if (commit.isSettled()) {
         respond(commit.await());
       } else {
-        call.defer(commit, () -> respond(commit.await()));
+        call.defer(commit::whenSettled, () -> respond(commit.await()));
       }
     }
 

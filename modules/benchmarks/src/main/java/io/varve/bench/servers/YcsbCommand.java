@@ -3,7 +3,6 @@ package io.varve.bench.servers;
 import io.varve.bench.measure.Runner;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -34,8 +33,20 @@ public final class YcsbCommand extends ServerBenchmark {
   @Option(names = "--rate-workload", description = "The workload of the fixed-rate rounds.")
   private YcsbWorkload rateWorkload = YcsbWorkload.A;
 
-  @Option(names = "--records", description = "Records of 1,000 bytes.")
+  @Option(
+      names = "--rate-seconds",
+      split = ",",
+      description = "Length of a fixed-rate round for each server, if not --seconds.")
+  private List<Double> rateSeconds = List.of();
+
+  @Option(names = "--records", description = "Records in each store.")
   private int records = 2_000_000;
+
+  @Option(names = "--value-bytes", description = "Bytes of a record.")
+  private int valueBytes = 1000;
+
+  @Option(names = "--uniform", description = "Chooses all keys equally often, not by Zipf's law.")
+  private boolean isUniform;
 
   @Option(names = "--memory", description = "MiB of memory for which each server is configured.")
   private int memory = 768;
@@ -67,7 +78,13 @@ public final class YcsbCommand extends ServerBenchmark {
 
   @Override
   Map<String, Object> checkOptions() {
-    require(records > 0 && memory > 0, "--records and --memory must be positive.");
+    require(
+        records > 0 && valueBytes > 0 && memory > 0,
+        "--records, --value-bytes and --memory must be positive.");
+    require(
+        rateSeconds.isEmpty()
+            || (rateSeconds.size() == specs.size() && Collections.min(rateSeconds) > 0),
+        "--rate-seconds needs one positive number for each server.");
     require(rate >= 0, "--rate must not be negative.");
     requireVarveOrPostgresql("YCSB runs only on Varve and PostgreSQL.");
     return Map.of("records", records, "memory_mib", memory);
@@ -85,27 +102,38 @@ public final class YcsbCommand extends ServerBenchmark {
         start(
             server -> {
               server.syncAfterEachTurn();
-              drivers.put(server, new YcsbDriver((OrderedStoreClient) server.client(), records));
+              drivers.put(
+                  server,
+                  new YcsbDriver(
+                      (OrderedStoreClient) server.client(), records, valueBytes, isUniform));
               drivers.get(server).load();
             });
-    List<Load> loads =
-        new ArrayList<>(
-            loads(workloads, (workload, server) -> drivers.get(server).callOf(workload)));
+    List<Load> loads = loads(workloads, (workload, server) -> drivers.get(server).callOf(workload));
     for (Load load : loads) {
       System.out.println("Warm-up with " + load.name());
       runner.eachInTurn(server -> run(server, load, 0, warmupOf(server) / loads.size()));
-    }
-    if (rate > 0) {
-      loads.add(
-          new Load(
-              rateWorkload + " at " + rate + "/s",
-              Collections.max(threads),
-              rate,
-              server -> drivers.get(server).callOf(rateWorkload)));
     }
     // The rounds of a workload run in a row, so that the workload pays for its own compactions.
     for (Load load : loads) {
       runner.run(0, rounds, List.of(measured(load)));
     }
+    if (rate > 0) {
+      var load =
+          new Load(
+              rateWorkload + " at " + rate + "/s",
+              Collections.max(threads),
+              rate,
+              server -> drivers.get(server).callOf(rateWorkload));
+      runner.run(
+          0,
+          rounds,
+          List.of(
+              new Runner.Workload<>(
+                  load.name(), (server, _) -> run(server, load, leadIn, rateSecondsOf(server)))));
+    }
+  }
+
+  private double rateSecondsOf(Server server) {
+    return rateSeconds.isEmpty() ? seconds : rateSeconds.get(specs.indexOf(server.spec()));
   }
 }

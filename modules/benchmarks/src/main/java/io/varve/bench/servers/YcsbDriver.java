@@ -24,17 +24,19 @@ import site.ycsb.workloads.CoreWorkload;
  * an update replaces the whole record in every store.
  */
 final class YcsbDriver {
-  private static final int VALUE_BYTES = 1000;
-
   private final OrderedStoreClient client;
   private final int records;
+  private final int valueBytes;
+  private final boolean isUniform;
 
   /**
    * The generators outlive a round, so that an insert never repeats the key of an earlier round.
    */
   private final Map<YcsbWorkload, CoreWorkload> generators = new EnumMap<>(YcsbWorkload.class);
 
-  YcsbDriver(OrderedStoreClient client, int records) {
+  YcsbDriver(OrderedStoreClient client, int records, int valueBytes, boolean isUniform) {
+    this.valueBytes = valueBytes;
+    this.isUniform = isUniform;
     this.client = client;
     this.records = records;
   }
@@ -76,8 +78,8 @@ final class YcsbDriver {
     // The number of operations only determines how many inserted keys can be chosen later.
     properties.setProperty("operationcount", Integer.toString(records / 2));
     properties.setProperty("fieldcount", "1");
-    properties.setProperty("fieldlength", Integer.toString(VALUE_BYTES));
-    properties.setProperty("requestdistribution", "zipfian");
+    properties.setProperty("fieldlength", Integer.toString(valueBytes));
+    properties.setProperty("requestdistribution", isUniform ? "uniform" : "zipfian");
     properties.setProperty("maxscanlength", "100");
     properties.setProperty("readproportion", "0");
     properties.setProperty("updateproportion", "0");
@@ -115,7 +117,7 @@ final class YcsbDriver {
     @Override
     public Status read(
         String table, String key, Set<String> fields, Map<String, ByteIterator> result) {
-      return run(_ -> check(key, client.get(thread, key).length() == VALUE_BYTES));
+      return run(_ -> check(key, client.get(thread, key).length() == valueBytes));
     }
 
     @Override
@@ -129,7 +131,7 @@ final class YcsbDriver {
           _ -> {
             var entries = client.scan(thread, from, limit);
             check(from, !entries.isEmpty() && entries.getFirst().getKey().equals(from));
-            entries.forEach(entry -> check(from, entry.getValue().length() == VALUE_BYTES));
+            entries.forEach(entry -> check(from, entry.getValue().length() == valueBytes));
           });
     }
 

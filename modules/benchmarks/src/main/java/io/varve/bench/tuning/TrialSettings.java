@@ -47,7 +47,8 @@ record TrialSettings(RocksDbSettings engine, MvccSettings store) {
                     changes.take("flush.max-bytes", memTableLimits.flushBytes()),
                     memTableLimits.flushCommits(),
                     changes.take("memtable.max-bytes", memTableLimits.maxBytes())))
-            .withCacheMaxBytes(changes.take("cache.max-bytes", defaults.limits().cacheMaxBytes()))
+            .withCacheMaxBytes(
+                changes.take("cache.max-bytes", defaults.limits().cache().maxBytes()))
             .with(RetentionPolicy.of(new Retention((int) versions, Duration.ZERO)));
     if (!changes.left().isEmpty()) {
       throw new IllegalArgumentException(changes.left().keySet() + " is none of " + NAMES + ".");

@@ -22,7 +22,7 @@ final class YcsbTest {
   private static final int CALLS = 10_000;
 
   private final MapClient store = new MapClient();
-  private final YcsbDriver driver = new YcsbDriver(store, RECORDS);
+  private final YcsbDriver driver = new YcsbDriver(store, RECORDS, 1000, /* isUniform= */ false);
 
   @ParameterizedTest
   @CsvSource({

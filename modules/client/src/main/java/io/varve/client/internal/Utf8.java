@@ -1,8 +1,7 @@
 package io.varve.client.internal;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,10 +28,10 @@ public final class Utf8 {
 
   /** Decodes bytes as UTF-8. Returns null if the bytes are not valid UTF-8. */
   public static @Nullable String decode(byte[] bytes) {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException e) {
-      return null;
-    }
+    // Several times as fast as a strict decoder. Invalid bytes become the replacement character.
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    return text.indexOf('\uFFFD') < 0 || Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)
+        ? text
+        : null;
   }
 }

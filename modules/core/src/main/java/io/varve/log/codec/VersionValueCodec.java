@@ -84,8 +84,13 @@ public final class VersionValueCodec {
 
   /** The {@link Value#renewedRevision} of a row; copies no value. Throws as {@link #decode}. */
   public static long renewedRevision(byte[] row) {
-    Value renewal = row.length > 0 && (row[0] & RENEWAL) != 0 ? decode(row) : null;
+    Value renewal = row.length > 0 && isRenewal(row[0]) ? decode(row) : null;
     return renewal == null ? 0 : renewal.renewedRevision();
+  }
+
+  /** Whether the row that begins with this byte is a renewal. */
+  public static boolean isRenewal(byte flags) {
+    return (flags & RENEWAL) != 0;
   }
 
   /** The number of leading bytes of a row that suffice to distinguish a put from a delete. */

@@ -31,6 +31,8 @@ final class SegmentWriter {
   /** The maximum bytes of the records in one batch. A batch with a single record may be larger. */
   private static final int BATCH_BYTES = 1 << 20;
 
+  private static final byte[] EMPTY_PAGE = new byte[4096];
+
   private final LogFiles files;
   private final LogSettings settings;
   private final SegmentPreallocator preallocator;
@@ -79,7 +81,8 @@ final class SegmentWriter {
 
   /** Whether any thread may write the records: they are short, and fit the current segment. */
   private synchronized boolean isShort(List<? extends LogRecord> records) {
-    return BatchCodec.batchBytes(bytes(records)) <= LogFile.MAX_UNINTERRUPTIBLE_BYTES
+    return BatchCodec.batchBytes(bytes(records)) + EMPTY_PAGE.length
+            <= LogFile.MAX_UNINTERRUPTIBLE_BYTES
         && fitting(records, 0) == records.size();
   }
 
@@ -166,6 +169,7 @@ final class SegmentWriter {
       try (Arena arena = bytes > BUFFER_BYTES ? Arena.ofConfined() : null) {
         ByteBuffer batch = arena == null ? buffer.clear() : arena.allocate(bytes).asByteBuffer();
         BatchCodec.write(batch, nonce, position, durable, kind, records);
+        batch.put(EMPTY_PAGE, 0, Math.min(batch.remaining(), padding(position, bytes)));
         file.write(batch.flip(), position);
       }
     }
@@ -184,6 +188,17 @@ final class SegmentWriter {
       segment.publish(end, last.revision(), last.timeMs());
       settings.listener().written(records.size(), bytes);
     }
+  }
+
+  /**
+   * Returns the zeros that fill the page which a batch enters. The kernel would otherwise read that
+   * page from the disk before it changes a part of it.
+   */
+  private int padding(long position, int bytes) {
+    long end = position + bytes;
+    long pageEnd = Math.ceilDiv(end, EMPTY_PAGE.length) * EMPTY_PAGE.length;
+    boolean entersPage = position <= pageEnd - EMPTY_PAGE.length;
+    return entersPage && pageEnd <= segment.fileBytes() ? (int) (pageEnd - end) : 0;
   }
 
   /** Continues in another segment, which has capacity for a batch of {@code bytes}. */

@@ -1,21 +1,28 @@
 package io.varve.mvcc.flush;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Key;
-import io.varve.mvcc.read.ReadCache;
+import io.varve.model.Value;
+import io.varve.mvcc.cache.ReadCache;
 import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.VersionTables.Version;
+import io.varve.mvcc.schema.VersionTables;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageIterator;
-import io.varve.storage.StorageService;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the rows of the current table that a flush replaces, for rising keys. Where the flush has
  * many of the table's keys, or only new keys, a cursor walks beside it, and no key is looked up.
- * Where the cursor has to pass too many rows, it gives way to lookups, for longer each time. Used
- * by one thread.
+ * Where the cursor has to pass too many rows, it gives way to lookups, for longer each time. The
+ * rows that the cache lacks are read together. Used by one thread.
  */
 final class CurrentLookup implements AutoCloseable {
   private static final int FIRST_LOOKUPS = 256;
@@ -26,7 +33,7 @@ final class CurrentLookup implements AutoCloseable {
 
   private static final int MAX_SAVED_STEPS = 256;
 
-  private final StorageService storage;
+  private final VersionTables tables;
   private final @Nullable ReadCache cache;
   private int lookups = FIRST_LOOKUPS;
   private int lookupsLeft = FIRST_LOOKUPS;
@@ -38,15 +45,30 @@ final class CurrentLookup implements AutoCloseable {
   /** How many more steps the cursor may take before lookups would have been faster. */
   private int savedSteps;
 
-  CurrentLookup(StorageService storage, @Nullable ReadCache cache) {
-    this.storage = storage;
+  CurrentLookup(VersionTables tables, @Nullable ReadCache cache) {
+    this.tables = tables;
     this.cache = cache;
   }
 
-  /** Returns the row of a key, whose {@link CurrentRow#key} is {@code rowKey}, or null. */
-  @Nullable CurrentRow find(Key key, byte[] rowKey) {
+  /** Returns the row of each key, or null for a key without a row. */
+  List<@Nullable CurrentRow> findAll(List<Key> keys) {
+    List<CompletableFuture<@Nullable CurrentRow>> reads = keys.stream().map(this::find).toList();
+    List<@Nullable CurrentRow> rows = new ArrayList<>(keys.size());
+    try {
+      reads.forEach(read -> rows.add(read.join()));
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+    return rows;
+  }
+
+  private CompletableFuture<@Nullable CurrentRow> find(Key key) {
+    byte[] rowKey = CurrentRow.key(key);
     if (cursor == null && lookupsLeft-- == 0) {
-      cursor = storage.iterate(ColumnFamily.CURRENT, rowKey, CurrentRow.bound(null));
+      cursor = tables.storage().iterate(ColumnFamily.CURRENT, rowKey, CurrentRow.bound(null));
       cursor.seekToFirst();
       position = cursor.valid() ? cursor.key() : null;
       savedSteps = MAX_SAVED_STEPS / 4;
@@ -55,7 +77,7 @@ final class CurrentLookup implements AutoCloseable {
     while (cursor != null) {
       int order = position == null ? 1 : Arrays.compareUnsigned(position, rowKey);
       if (order >= 0) {
-        return order == 0 ? CurrentRow.decode(cursor.value()) : null;
+        return completedFuture(order == 0 ? CurrentRow.decode(cursor.value()) : null);
       } else if (savedSteps-- > 0) {
         cursor.next();
         position = cursor.valid() ? cursor.key() : null;
@@ -65,18 +87,20 @@ final class CurrentLookup implements AutoCloseable {
         lookupsLeft = lookups;
       }
     }
-    return lookUp(key, rowKey);
+    return lookUp(key);
   }
 
-  private @Nullable CurrentRow lookUp(Key key, byte[] rowKey) {
+  private CompletableFuture<@Nullable CurrentRow> lookUp(Key key) {
     Version cached = cache == null ? null : cache.get(key, CurrentRow.MAX_INLINE_BYTES + 1);
-    if (cached != null && VersionValueCodec.size(cached.value()) <= CurrentRow.MAX_INLINE_BYTES) {
-      return cached.value() == null
-          ? null
-          : CurrentRow.of(cached.revision(), VersionValueCodec.encode(cached.value()));
+    Value value = cached == null ? null : cached.value();
+    // Only the row of a large value tells its size.
+    if (cached == null
+        || cached.isPointer()
+        || VersionValueCodec.size(value) > CurrentRow.MAX_INLINE_BYTES) {
+      return tables.readLater(key);
     }
-    byte[] row = storage.get(ColumnFamily.CURRENT, rowKey);
-    return row == null ? null : CurrentRow.decode(row);
+    return completedFuture(
+        value == null ? null : CurrentRow.of(cached.revision(), VersionValueCodec.encode(value)));
   }
 
   @Override

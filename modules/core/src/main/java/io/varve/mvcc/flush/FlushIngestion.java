@@ -3,10 +3,10 @@ package io.varve.mvcc.flush;
 import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Key;
 import io.varve.model.Value;
+import io.varve.mvcc.cache.ReadCache;
 import io.varve.mvcc.prune.FlushIndexer;
 import io.varve.mvcc.prune.GarbageCompactor;
 import io.varve.mvcc.prune.PruneSafePoint;
-import io.varve.mvcc.read.ReadCache;
 import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.TableState;
 import io.varve.mvcc.schema.VersionTables;
@@ -16,7 +16,9 @@ import io.varve.storage.SortedRowWriter;
 import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageService;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,12 +30,17 @@ final class FlushIngestion implements AutoCloseable {
   /** Growth for which a flush does not look at the free space; the disk's reserve covers it. */
   private static final long UNCHECKED_BYTES = 1 << 20;
 
+  /** The rows that so many versions replace are looked up together. */
+  private static final int WINDOW_VERSIONS = 128;
+
+  private static final long WINDOW_BYTES = 1 << 20;
+
   private final VersionTables tables;
   private final StorageService storage;
   private final SstIngestion history;
   private final SstIngestion current;
   private final ReadCache cache;
-  private final boolean isCacheCurrent;
+  private final Supplier<CurrentLookup> lookups;
 
   /** A load does not push out what was read, and only updates the keys that are cached. */
   private final boolean isLoad;
@@ -49,8 +56,6 @@ final class FlushIngestion implements AutoCloseable {
   /**
    * Begins a flush of these memtables.
    *
-   * @param isCacheCurrent false if an earlier attempt has failed, after which the cache may differ
-   *     from the current table
    * @param safePoint null unless the flush leaves versions out
    */
   FlushIngestion(
@@ -60,7 +65,7 @@ final class FlushIngestion implements AutoCloseable {
       Flush flush,
       GarbageCompactor garbage,
       ReadCache cache,
-      boolean isCacheCurrent,
+      Supplier<CurrentLookup> lookups,
       @Nullable PruneSafePoint safePoint) {
     this.tables = tables;
     this.storage = tables.storage();
@@ -69,7 +74,7 @@ final class FlushIngestion implements AutoCloseable {
     this.flush = flush;
     this.garbage = garbage;
     this.cache = cache;
-    this.isCacheCurrent = isCacheCurrent;
+    this.lookups = lookups;
     this.isLoad = flush.memTables().isLoad();
     this.skipsCache = isLoad && cache.staysEmpty();
     this.before = tables.reload();
@@ -92,7 +97,10 @@ final class FlushIngestion implements AutoCloseable {
 
   /** Ends the writers. Returns false if the replaced versions do not fit on the disk. */
   boolean finish() {
-    writers.forEach(Writer::moveReplaced);
+    for (Writer writer : writers) {
+      writer.writeWindow();
+      writer.moveReplaced();
+    }
     close();
     return writers.stream().allMatch(Writer::hasRoom);
   }
@@ -115,12 +123,16 @@ final class FlushIngestion implements AutoCloseable {
     writers.forEach(writer -> writer.lookup.close());
   }
 
+  private record Waiting(Key key, long revision, @Nullable Value value) {}
+
   /** Takes the versions of rising keys, the newest version of each key first. */
   final class Writer {
     private final SortedRowWriter historyRows;
     private final SortedRowWriter currentRows;
     private final FlushIndexer.Writer index;
-    private final CurrentLookup lookup = new CurrentLookup(storage, isCacheCurrent ? cache : null);
+    private final CurrentLookup lookup = lookups.get();
+    private final List<Waiting> window = new ArrayList<>();
+    private long windowBytes;
     private @Nullable Key lastKey;
     private long lastRevision;
 
@@ -146,10 +158,34 @@ final class FlushIngestion implements AutoCloseable {
     }
 
     void put(Key key, long revision, @Nullable Value value) {
-      boolean isNewest = !key.equals(lastKey);
-      if (isNewest) {
-        moveReplaced();
+      window.add(new Waiting(key, revision, value));
+      windowBytes += value == null ? 0 : value.length();
+      if (window.size() == WINDOW_VERSIONS || windowBytes >= WINDOW_BYTES) {
+        writeWindow();
       }
+    }
+
+    private void writeWindow() {
+      List<Key> keys = new ArrayList<>(window.size());
+      for (Waiting version : window) {
+        if (!version.key.equals(keys.isEmpty() ? lastKey : keys.getLast())) {
+          keys.add(version.key);
+        }
+      }
+      Iterator<@Nullable CurrentRow> found = lookup.findAll(keys).iterator();
+      for (Waiting version : window) {
+        boolean isNewest = !version.key.equals(lastKey);
+        if (isNewest) {
+          moveReplaced();
+          replaced = found.next();
+        }
+        write(version.key, version.revision, version.value, isNewest);
+      }
+      window.clear();
+      windowBytes = 0;
+    }
+
+    private void write(Key key, long revision, @Nullable Value value, boolean isNewest) {
       lastKey = key;
       lastRevision = revision;
       index.add(key, revision, value == null);
@@ -169,7 +205,6 @@ final class FlushIngestion implements AutoCloseable {
     /** Updates the current table. Returns whether that table now has the whole version. */
     private boolean makeCurrent(Key key, byte[] version) {
       byte[] rowKey = CurrentRow.key(key);
-      replaced = lookup.find(key, rowKey);
       int shrinkage =
           replaced == null ? 0 : ValueRelocation.freedBytes(replaced.version()) - version.length;
       if (shrinkage > 0) {

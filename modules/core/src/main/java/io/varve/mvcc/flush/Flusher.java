@@ -10,13 +10,13 @@ import io.varve.memtable.VersionNode;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.history.RangeMap;
+import io.varve.mvcc.cache.ReadCache;
 import io.varve.mvcc.prune.FlushIndexer;
 import io.varve.mvcc.prune.GarbageCompactor;
 import io.varve.mvcc.prune.PruneRule;
 import io.varve.mvcc.prune.PruneSafePoint;
 import io.varve.mvcc.read.CacheWarmer;
 import io.varve.mvcc.read.HeldRevisions;
-import io.varve.mvcc.read.ReadCache;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.table.Flush;
@@ -214,7 +214,7 @@ public final class Flusher {
                 flush,
                 garbage,
                 cache,
-                isCacheCurrent,
+                lookups(isCacheCurrent),
                 collapse == null ? null : safePoint)) {
       isCacheCurrent = false;
       FlushIngestion.Writer first = files.newWriter(indexer.newWriter());
@@ -241,6 +241,11 @@ public final class Flusher {
           lower.collapsed + upper.collapsed,
           history.bytes() + current.bytes());
     }
+  }
+
+  /** After a failed attempt, the cache may differ from the current table. */
+  private Supplier<CurrentLookup> lookups(boolean mayUseCache) {
+    return () -> new CurrentLookup(tables, mayUseCache ? cache : null);
   }
 
   /** Writes and counts the retained versions of the keys that it visits. */

@@ -6,6 +6,7 @@ import io.varve.memtable.MemTables;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.api.StoreException;
+import io.varve.mvcc.cache.ReadCache;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionTables.Version;
 import io.varve.mvcc.schema.VersionedKeyCodec;
@@ -49,8 +50,8 @@ public record CacheWarmer(MemTables memTables, VersionTables tables, ReadCache c
         Key key = VersionedKeyCodec.key(row);
         var version =
             new Version(VersionedKeyCodec.revision(row), VersionValueCodec.decode(rows.value()));
-        if (!version.isPointer() && !view.mayChange(key)) {
-          cache.fill(key, stamps.applyAsInt(key), version);
+        if (!view.mayChange(key)) {
+          cache.fill(key, stamps.applyAsInt(key), version, /* isAhead= */ false);
         }
       }
       return rows.valid() ? new KeyRange(VersionedKeyCodec.key(rows.key()), range.end()) : null;

@@ -9,9 +9,11 @@ import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.Value;
+import io.varve.mvcc.cache.ReadCache;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.storage.FirstCorruption;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -79,8 +81,14 @@ public final class SnapshotManager {
     recentDeletes.scanPending();
   }
 
-  public boolean isInMemory(Key key) {
-    return reader.cache().contains(key) || reader.memTables().view().hasVersion(key);
+  /** See {@link VersionReader#isInMemory}. */
+  public boolean isInMemory(Key key, boolean needsValue) {
+    return reader.isInMemory(key, needsValue);
+  }
+
+  /** See {@link VersionReader#prefetch}. */
+  public CompletableFuture<?> prefetch(Key key) {
+    return reader.prefetch(key);
   }
 
   /** Renews {@code key} as {@link Snapshot#renew} does, after all ordered commits. */

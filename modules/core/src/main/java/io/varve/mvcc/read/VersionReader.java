@@ -13,6 +13,7 @@ import io.varve.model.Revision;
 import io.varve.model.Value;
 import io.varve.model.history.Attribution;
 import io.varve.model.history.HistoryEntry;
+import io.varve.mvcc.cache.ReadCache;
 import io.varve.mvcc.schema.AuthorTable;
 import io.varve.mvcc.schema.TimeIndex;
 import io.varve.mvcc.schema.VersionTables;
@@ -22,11 +23,15 @@ import io.varve.storage.StorageIterator;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Reads single keys: the memtables first, then the read cache, then the tables. Thread-safe. */
 record VersionReader(
-    MemTables memTables, ReadCache cache, VersionTables tables, CommitTimes times) {
+    MemTables memTables,
+    ReadCache cache,
+    VersionTables tables,
+    CommitTimes times) {
   /** The entry of {@code key} at {@code snapshot}, which the caller has registered, or null. */
   @Nullable Entry get(Key key, long snapshot) {
     Entry stored = stored(key, snapshot);
@@ -62,35 +67,39 @@ record VersionReader(
     if (unflushed != null) {
       return entry(key, unflushed.revision(), unflushed.value());
     }
-    Version cached = cache.get(key, maxBytes);
-    if (cached != null && cached.revision() <= snapshot) {
-      return entry(key, cached.revision(), cached.value());
+    Version newest = cache.get(key, maxBytes);
+    if (newest == null && !view.mayChange(key)) {
+      newest = tables.newest(key);
+      cache.fill(key, stamp, newest, /* isAhead= */ false);
     }
-    if (cached == null && !view.mayChange(key)) {
-      Version newest = newest(key, snapshot, maxBytes, stamp);
-      if (newest.revision() <= snapshot) {
-        return entry(key, newest.revision(), newest.value());
+    // Prune may remove the target of a pointer that the snapshot does not see.
+    if (newest == null || newest.revision() > snapshot) {
+      Version found = tables.at(key, snapshot, maxBytes);
+      return entry(key, found.revision(), found.value());
+    }
+    Value value = newest.value();
+    if (value != null && newest.isPointer() && maxBytes == Integer.MAX_VALUE) {
+      value = renewals().resolve(key, value);
+      if (!view.mayChange(key)) {
+        cache.fill(key, stamp, new Version(newest.revision(), value), /* isAhead= */ false);
       }
     }
-    Version found = tables.at(key, snapshot, maxBytes);
-    return entry(key, found.revision(), found.value());
+    return entry(key, newest.revision(), value);
   }
 
-  /** Reads the newest flushed version, and caches it if all of it was read. */
-  private Version newest(Key key, long snapshot, int maxBytes, int stamp) {
-    Version newest = tables.newest(key);
-    Value value = newest.value();
-    // Prune may remove the target of a pointer that the snapshot does not see.
-    if (value != null
-        && newest.isPointer()
-        && maxBytes == Integer.MAX_VALUE
-        && newest.revision() <= snapshot) {
-      newest = new Version(newest.revision(), renewals().resolve(key, value));
+  /** Whether the newest version of a key, or its absence, is known without the tables. */
+  boolean isInMemory(Key key, boolean needsValue) {
+    return cache.contains(key, needsValue) || memTables.view().hasVersion(key);
+  }
+
+  /** Tries to bring the current row of a key into the cache, in the background. */
+  CompletableFuture<?> prefetch(Key key) {
+    int stamp = cache.stamp(key);
+    if (memTables.view().mayChange(key)) {
+      return CompletableFuture.completedFuture(null);
     }
-    if (!newest.isPointer()) {
-      cache.fill(key, stamp, newest);
-    }
-    return newest;
+    return tables.readLater(key)
+        .thenAccept(row -> cache.fill(key, stamp, tables.versionOf(row), /* isAhead= */ true));
   }
 
   static @Nullable Entry entry(Key key, long revision, @Nullable Value value) {

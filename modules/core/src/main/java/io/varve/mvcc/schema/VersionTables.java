@@ -11,6 +11,7 @@ import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageRow;
 import io.varve.storage.StorageService;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ public final class VersionTables {
    */
 
   private final StorageService storage;
+  private final CurrentRowReader reader;
   private volatile TableState state;
 
   /** The current table reflects no commit above this revision. */
@@ -52,6 +54,7 @@ public final class VersionTables {
 
   public VersionTables(StorageService storage) {
     this.storage = storage;
+    this.reader = new CurrentRowReader(storage);
     this.state = TableState.read(storage);
     this.newest = state.flushed();
   }
@@ -80,7 +83,16 @@ public final class VersionTables {
 
   /** Returns the newest flushed version of a key. */
   public Version newest(Key key) {
-    CurrentRow row = CurrentRow.find(storage, key);
+    return versionOf(CurrentRow.find(storage, key));
+  }
+
+  /** Reads the row of a key in the background, together with others. Null if it is not live. */
+  public CompletableFuture<@Nullable CurrentRow> readLater(Key key) {
+    return reader.read(key);
+  }
+
+  /** Returns the version of a row that was just read. Null stands for a key without a row. */
+  public Version versionOf(@Nullable CurrentRow row) {
     return row == null
         ? new Version(newest, null)
         : new Version(row.revision(), VersionValueCodec.decode(row.version()));

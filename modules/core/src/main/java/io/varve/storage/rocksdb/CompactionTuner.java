@@ -5,7 +5,6 @@ import io.varve.storage.ColumnFamily;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.LongSupplier;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -13,7 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Adapts RocksDB's compactions while it runs: how many files at level 0 start a compaction, how
- * many bytes one compaction may rewrite, and the {@link SstShape} of its files. Thread-safe.
+ * many bytes one compaction may rewrite, the {@link SstShape} of its files, and how fast replaced
+ * files are deleted. Thread-safe.
  */
 final class CompactionTuner {
   private static final Logger log = LoggerFactory.getLogger(CompactionTuner.class);
@@ -37,7 +37,8 @@ final class CompactionTuner {
   private static final int DENSE_FILE_RATIO = 2;
 
   private final RocksDbDatabase database;
-  private final LongSupplier freeBytes;
+  private final RocksDbDirectory directory;
+  private final boolean mayPaceDeletions;
   private final RocksDbOptionsFactory options;
 
   @GuardedBy("this")
@@ -49,8 +50,10 @@ final class CompactionTuner {
   @GuardedBy("this")
   private boolean compacts;
 
-  CompactionTuner(RocksDbDatabase database, RocksDbOptionsFactory options, LongSupplier freeBytes) {
-    this.freeBytes = freeBytes;
+  CompactionTuner(
+      RocksDbDatabase database, RocksDbOptionsFactory options, RocksDbDirectory directory) {
+    this.directory = directory;
+    this.mayPaceDeletions = directory.countsLinks();
     this.database = database;
     this.options = options;
   }
@@ -83,7 +86,10 @@ final class CompactionTuner {
         deletions >= MIN_DELETIONS
             && deletions * BYTES_PER_DELETION
                 >= database.level0CompactionBytes(ColumnFamily.CURRENT);
-    long maxBytes = maxCompactionBytes(freeBytes.getAsLong(), options.sstTargetBytes());
+    long maxBytes = maxCompactionBytes(directory.freeBytes(), options.sstTargetBytes());
+    // A disk that is short of space needs that of replaced files at once.
+    options.paceDeletions(
+        mayPaceDeletions && maxBytes == MAX_COMPACTION_FILES * options.sstTargetBytes());
     set(ColumnFamily.CURRENT, slowsScans ? 1 : files, maxBytes);
     set(ColumnFamily.VERSIONS, files, maxBytes);
     set(ColumnFamily.META, options.level0Trigger(false), maxBytes);

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.rocksdb.Options;
@@ -33,6 +34,9 @@ record RocksDbDirectory(Path path) {
    * hard-linked into the store.
    */
   private static final String STAGING = "ingest";
+
+  /** RocksDB adds this to the name of a file while it deletes the file in steps. */
+  static final String TRASH = ".trash";
 
   /** The files left behind by an unfinished attempt to create a store. */
   private static final Pattern UNFINISHED =
@@ -187,6 +191,18 @@ record RocksDbDirectory(Path path) {
       return Files.getFileStore(path).getUsableSpace();
     } catch (IOException e) {
       throw StoreErrors.io("query the free disk space", e.toString(), e);
+    }
+  }
+
+  /**
+   * Whether the file system is known to count the links of a file at once. Elsewhere, cutting off a
+   * replaced file could destroy the link that a checkpoint has.
+   */
+  boolean countsLinks() {
+    try {
+      return Set.of("ext4", "xfs", "btrfs").contains(Files.getFileStore(path).type());
+    } catch (IOException e) {
+      throw StoreErrors.io("query the file system", e.toString(), e);
     }
   }
 

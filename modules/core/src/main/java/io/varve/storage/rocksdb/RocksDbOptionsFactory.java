@@ -19,13 +19,16 @@ import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.DataBlockIndexType;
+import org.rocksdb.Env;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.SkipListMemTableConfig;
+import org.rocksdb.SstFileManager;
 import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteOptions;
@@ -92,18 +95,43 @@ final class RocksDbOptionsFactory {
 
   private static final long LITTLE_CACHE_BYTES = 32 * MIB;
 
+  /** Files are written, and read for compactions, in steps that delay no other call for long. */
+  private static final long IO_STEP_BYTES = 256 * KIB;
+
+  /**
+   * Replaced files are cut off in steps. A file system that discards freed blocks would otherwise
+   * keep the disk from all reads and syncs, for as long as 30 ms for each file.
+   */
+  private static final long DELETION_STEP_BYTES = MIB;
+
+  private static final long DELETED_BYTES_PER_SECOND = 256 * MIB;
+
   private final RocksDbSettings settings;
   private final RocksDbHandles handles;
   private final RocksDbStatistics statistics;
   private final BloomFilter filter;
+  private final SstFileManager deletions;
 
   private boolean autoCompactions = true;
 
-  RocksDbOptionsFactory(RocksDbSettings settings, RocksDbHandles handles) {
+  RocksDbOptionsFactory(RocksDbSettings settings, RocksDbHandles handles) throws RocksDBException {
     this.settings = settings;
     this.handles = handles;
     this.statistics = RocksDbStatistics.create(handles); // first, so closed last
     this.filter = handles.own(new BloomFilter(FILTER_BITS_PER_KEY));
+    this.deletions =
+        handles.own(
+            new SstFileManager(
+                Env.getDefault(),
+                null,
+                0,
+                SstFileManager.MAX_TRASH_DB_RATION_DEFAULT,
+                DELETION_STEP_BYTES));
+  }
+
+  /** Sets whether replaced files are deleted in steps, which frees their space later. */
+  void paceDeletions(boolean isPaced) {
+    deletions.setDeleteRateBytesPerSecond(isPaced ? DELETED_BYTES_PER_SECOND : 0);
   }
 
   RocksDbStatistics statistics() {
@@ -144,7 +172,7 @@ final class RocksDbOptionsFactory {
 
   Cache blockCache() {
     boolean strictCapacity = false; // a read must not fail because the cache is full
-    double highPriorityShare = 0.5; // for index blocks, so that scans do not evict them
+    double highPriorityShare = 0.8; // for index blocks, so that scans do not evict them
     int shardBitsChosenByRocksDb = -1;
     return handles.own(
         new LRUCache(
@@ -232,7 +260,11 @@ final class RocksDbOptionsFactory {
         .setAvoidUnnecessaryBlockingIO(true)
         // Spreads the writing of a large file, so that a sync of the commit log need not wait for
         // it.
-        .setBytesPerSync(MIB)
+        .setBytesPerSync(IO_STEP_BYTES)
+        .setStrictBytesPerSync(true)
+        .setWritableFileMaxBufferSize(IO_STEP_BYTES)
+        .setCompactionReadaheadSize(IO_STEP_BYTES)
+        .setSstFileManager(deletions)
         .setDbWriteBufferSize(0)
         .setAllowMmapReads(false)
         .setAllowMmapWrites(false)

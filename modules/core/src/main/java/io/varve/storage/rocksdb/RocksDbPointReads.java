@@ -2,7 +2,10 @@ package io.varve.storage.rocksdb;
 
 import io.varve.storage.StorageRow;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
@@ -40,6 +43,21 @@ final class RocksDbPointReads {
 
   byte @Nullable [] get(ColumnFamilyHandle family, byte[] key) throws RocksDBException {
     return db.get(family, shared, key);
+  }
+
+  List<byte @Nullable []> getAll(ColumnFamilyHandle family, List<byte[]> keys)
+      throws RocksDBException {
+    List<byte @Nullable []> values =
+        new ArrayList<>(
+            keys.size() == 1
+                ? Collections.nCopies(1, null)
+                : db.multiGetAsList(shared, Collections.nCopies(keys.size(), family), keys));
+    for (int i = 0; i < keys.size(); i++) {
+      if (values.get(i) == null) { // which multiGetAsList also reports for a read that has failed
+        values.set(i, get(family, keys.get(i)));
+      }
+    }
+    return values;
   }
 
   @Nullable StorageRow first(ColumnFamilyHandle family, byte[] from, byte[] to, int maxBytes)

@@ -235,7 +235,7 @@ public final class RocksDbStorageService implements StorageService {
     this.database = RocksDbDatabase.open(directory, dbOptions, options, handles, readOnly);
     this.db = database.db();
     this.pointReads = new RocksDbPointReads(db, options, pointRead);
-    this.tuner = new CompactionTuner(database, options, directory::freeBytes);
+    this.tuner = new CompactionTuner(database, options, directory);
   }
 
   @Override
@@ -275,6 +275,11 @@ public final class RocksDbStorageService implements StorageService {
   @Override
   public byte @Nullable [] get(ColumnFamily family, byte[] key) {
     return guarded("read a key", () -> pointReads.get(database.family(family), key));
+  }
+
+  @Override
+  public List<byte @Nullable []> getAll(ColumnFamily family, List<byte[]> keys) {
+    return guarded("read a key", () -> pointReads.getAll(database.family(family), keys));
   }
 
   @Override
@@ -382,7 +387,10 @@ public final class RocksDbStorageService implements StorageService {
   public Set<String> unlistedFiles() {
     Set<String> listed = files().stream().map(StorageFile::name).collect(Collectors.toSet());
     try (Stream<Path> entries = Files.list(directory.path())) {
-      List<String> names = entries.map(file -> String.valueOf(file.getFileName())).toList();
+      List<String> names =
+          entries
+              .map(file -> String.valueOf(file.getFileName()).replace(RocksDbDirectory.TRASH, ""))
+              .toList();
       Stream<String> oldWals =
           names.stream()
               .filter(name -> name.endsWith(".log"))

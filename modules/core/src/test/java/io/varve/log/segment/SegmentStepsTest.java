@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -62,6 +63,20 @@ final class SegmentStepsTest {
             }
           });
     }
+  }
+
+  /** The kernel would first read a page that is written only in part. */
+  @Test
+  void batchThatEntersAPage_writesAllOfIt() {
+    SegmentedCommitLog log = create(disk, true);
+    String name = disk.list().stream().filter(each -> !each.startsWith("spare")).findAny().get();
+    disk.damage(name, bytes -> Arrays.fill(bytes, 4096, 4 * 4096, (byte) 7));
+
+    TestLog.append(log, List.of(TestLog.commit(1, 0, 5_000)));
+
+    assertThat(Arrays.copyOfRange(disk.bytes(name), 3 * 4096 - 2, 3 * 4096 + 1))
+        .containsExactly(0, 0, 7);
+    assertThat(TestLog.read(log, 0)).containsExactly(TestLog.commit(1, 0, 5_000));
   }
 
   /** Otherwise all later commits would wait for a writer that is gone. */

@@ -14,6 +14,8 @@ import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Value;
+import io.varve.mvcc.cache.CacheLimits;
+import io.varve.mvcc.cache.ReadCache;
 import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.TimeIndex;
 import io.varve.mvcc.schema.VersionTables;
@@ -34,11 +36,11 @@ final class ReadCacheTest {
   private static final Version OLD = new Version(1, Value.of("old"));
   private static final Version NEW = new Version(2, Value.of("new"));
 
-  private final ReadCache cache = new ReadCache(1 << 20);
+  private final ReadCache cache = cacheOf(1 << 20);
 
   @Test
   void fill_withoutAConcurrentFlush_cachesTheVersion() {
-    cache.fill(KEY, cache.stamp(KEY), OLD);
+    cache.fill(KEY, cache.stamp(KEY), OLD, /* isAhead= */ false);
 
     assertThat(cache.get(KEY, Integer.MAX_VALUE)).isEqualTo(OLD);
   }
@@ -47,7 +49,7 @@ final class ReadCacheTest {
   void fill_afterAConcurrentFlush_keepsTheNewerVersion() {
     int stamp = cache.stamp(KEY);
     cache.replace(KEY, 2, NEW.value(), true);
-    cache.fill(KEY, stamp, OLD);
+    cache.fill(KEY, stamp, OLD, /* isAhead= */ false);
 
     assertThat(cache.get(KEY, Integer.MAX_VALUE)).isEqualTo(NEW);
   }
@@ -56,11 +58,11 @@ final class ReadCacheTest {
   void fill_afterAConcurrentFlushAndEviction_cachesNothing() {
     int stamp = cache.stamp(KEY);
     cache.replace(KEY, 2, NEW.value(), true);
-    for (int i = 0; i < 50; i++) {
-      cache.replace(Key.of("other" + i), 3, Value.wrap(new byte[50_000], null), true);
+    for (int i = 0; i < 1_000; i++) {
+      cache.replace(Key.of("other" + i), 3, Value.wrap(new byte[2_000], null), true);
     }
     assertThat(cache.get(KEY, Integer.MAX_VALUE)).isNull();
-    cache.fill(KEY, stamp, OLD);
+    cache.fill(KEY, stamp, OLD, /* isAhead= */ false);
 
     assertThat(cache.get(KEY, Integer.MAX_VALUE)).isNull();
   }
@@ -68,14 +70,14 @@ final class ReadCacheTest {
   @Test
   void fill_cachesAnAbsentKey() {
     assertThat(cache.get(KEY, Integer.MAX_VALUE)).isNull();
-    cache.fill(KEY, cache.stamp(KEY), Version.ABSENT);
+    cache.fill(KEY, cache.stamp(KEY), Version.ABSENT, /* isAhead= */ false);
 
     assertThat(cache.get(KEY, Integer.MAX_VALUE)).isEqualTo(Version.ABSENT);
   }
 
   @Test
   void cache_staysWithinItsByteLimit() {
-    ReadCache small = new ReadCache(100_000);
+    ReadCache small = cacheOf(100_000);
     for (int i = 0; i < 1_000; i++) {
       small.replace(Key.of("k" + i), 1, Value.wrap(new byte[1_000], null), true);
     }
@@ -166,6 +168,50 @@ final class ReadCacheTest {
     assertThat(cache.get(Key.of("m"), Integer.MAX_VALUE)).isNull();
   }
 
+  @Test
+  void prefetch_flushBetweenReadAndFill_keepsTheNewerVersion() {
+    Fixture store = new Fixture();
+    store.flush(commit(1, put("k", "old")));
+    store.afterNextSeek = () -> store.flushAndDrop(cache, commit(2, put("k", "new")));
+
+    store.reader(cache).prefetch(KEY).join();
+
+    assertThat(cache.get(KEY, Integer.MAX_VALUE)).isEqualTo(NEW);
+  }
+
+  @Test
+  void prefetch_savesTheReadItsLookup_unlessTheKeyIsAboutToChange() {
+    Fixture store = new Fixture();
+    store.flush(commit(1, put("k", "old"), put("m", "old")));
+    store.apply(commit(2, put("m", "new")));
+    VersionReader reader = store.reader(cache);
+
+    reader.prefetch(KEY).join();
+    reader.prefetch(Key.of("m")).join();
+
+    assertThat(text(reader.get(KEY, 2))).isEqualTo("old");
+    assertThat(store.seeks).isOne();
+    assertThat(cache.get(Key.of("m"), Integer.MAX_VALUE)).isNull();
+  }
+
+  @Test
+  void get_valueTooLargeForTheCache_looksItsPointerUpOnce() {
+    String large = "x".repeat(300_000);
+    Fixture store = new Fixture();
+    store.flush(commit(1, put("k", large)));
+    VersionReader reader = store.reader(cache);
+
+    for (int i = 0; i < 3; i++) {
+      assertThat(text(reader.get(KEY, 1))).isEqualTo(large);
+    }
+
+    assertThat(store.seeks).isOne();
+  }
+
+  private static ReadCache cacheOf(long bytes) {
+    return new ReadCache(new CacheLimits(bytes, null));
+  }
+
   private static @Nullable String text(@Nullable Entry entry) {
     return entry == null ? null : entry.value().utf8();
   }
@@ -188,7 +234,7 @@ final class ReadCacheTest {
     }
 
     void flush(Commit commit) {
-      flushAndDrop(new ReadCache(1), commit);
+      flushAndDrop(cacheOf(1), commit);
     }
 
     void flushAndDrop(ReadCache cache, Commit commit) {
@@ -213,7 +259,7 @@ final class ReadCacheTest {
     }
 
     ReadCache freshCache() {
-      return new ReadCache(1 << 20);
+      return cacheOf(1 << 20);
     }
 
     VersionReader reader(ReadCache cache) {

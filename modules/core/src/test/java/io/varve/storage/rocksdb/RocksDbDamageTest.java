@@ -278,6 +278,30 @@ final class RocksDbDamageTest {
     }
   }
 
+  /** RocksJava's own method returns null for a key whose block is damaged. */
+  @Test
+  void getAll_damagedBlock_isNoAbsentKey() throws Exception {
+    Path directory = storeWithDamagedRows();
+    String file = RocksDbTestStore.files(directory, ".sst").getFirst().getFileName().toString();
+    List<byte[]> keys = IntStream.range(0, ROWS).mapToObj(RocksDbTestStore::key).toList();
+
+    try (StorageService storage = RocksDbTestStore.open(directory)) {
+      assertThat(storage.getAll(VERSIONS, List.of(keys.get(1), new byte[] {-1}, keys.get(0))))
+          .containsExactly(RocksDbTestStore.value(1), null, RocksDbTestStore.value(0));
+      assertThatDamaged(() -> storage.getAll(VERSIONS, keys), file);
+    }
+  }
+
+  /** An erasure waits for these files. */
+  @Test
+  void halfDeletedFile_isStillUnlisted() throws Exception {
+    try (StorageService storage = RocksDbTestStore.open(temporary)) {
+      Files.createFile(temporary.resolve("000777.sst.trash"));
+
+      assertThat(storage.unlistedFiles()).contains("000777.sst");
+    }
+  }
+
   private Path storeWithDamagedRows() throws Exception {
     Path directory = temporary.resolve("db");
     try (StorageService storage = RocksDbTestStore.open(directory)) {

@@ -96,7 +96,8 @@ final class RocksDbOptionsFactoryTest {
         .containsEntry("keep_log_file_num", "5")
         .containsEntry("stats_dump_period_sec", "0")
         .containsEntry("stats_persist_period_sec", "0")
-        .containsEntry("bytes_per_sync", Long.toString(MIB));
+        .containsEntry("strict_bytes_per_sync", "true")
+        .containsEntry("bytes_per_sync", Long.toString(MIB / 4));
   }
 
   @Test

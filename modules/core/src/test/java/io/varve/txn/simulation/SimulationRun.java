@@ -320,7 +320,7 @@ final class SimulationRun {
     return MvccSettings.defaults(sim.store.directory())
         .with(from.durability())
         .with(from.limits().memTables())
-        .withCacheMaxBytes(from.limits().cacheMaxBytes())
+        .with(from.limits().cache())
         .with(from.history().retention())
         .with(from.history().log())
         .withAcceptDataLoss(from.acceptDataLoss())

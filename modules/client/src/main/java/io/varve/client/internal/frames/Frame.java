@@ -35,14 +35,14 @@ public final class Frame {
 
   private static final int HEAD_BYTES = Integer.BYTES + 2 * Short.BYTES + 1;
   private static final int FIELD_HEAD_BYTES = 1 + Short.BYTES;
-  private static final byte[] EMPTY = {};
+  private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
   /** The fields by their tags. A key is kept as ISO 8859-1, which has a character for each byte. */
   private final @Nullable String[] fields = new String[Field.ALL.size() + 1];
 
   private int id;
   private int code;
-  private byte[] body = EMPTY;
+  private ByteBuffer body = EMPTY;
 
   /** Creates a frame; {@code code} is the number of an {@link Opcode}, or an HTTP status. */
   public Frame(int id, int code) {
@@ -86,12 +86,30 @@ public final class Frame {
     return names;
   }
 
+  /** Returns the body, which is copied if it is a part of a larger array. */
+  @SuppressWarnings("ByteBufferBackingArray") // no body is a slice
   public byte[] body() {
-    return body;
+    byte[] array = body.array();
+    return body.remaining() == array.length
+        ? array
+        : Arrays.copyOfRange(array, body.position(), body.limit());
   }
 
   public void setBody(byte[] bytes) {
-    body = bytes;
+    setBody(bytes, 0, bytes.length);
+  }
+
+  /** Sets a part of an array as the body, without copying it. */
+  public void setBody(byte[] bytes, int offset, int length) {
+    body = ByteBuffer.wrap(bytes, offset, length);
+  }
+
+  /** Puts the bodies of the earlier frames of a response before this frame's own body. */
+  public void prependBodies(List<Frame> earlier) {
+    int length = body.remaining() + earlier.stream().mapToInt(one -> one.body.remaining()).sum();
+    ByteBuffer whole = ByteBuffer.allocate(length);
+    earlier.forEach(one -> whole.put(one.body));
+    body = whole.put(body).flip();
   }
 
   /** Returns whether a text is printable ASCII, as each field of a call but its key must be. */
@@ -106,7 +124,7 @@ public final class Frame {
 
   /** Returns the number of bytes that {@link #encode} makes. */
   public long bytes() {
-    long bytes = (long) HEAD_BYTES + body.length;
+    long bytes = (long) HEAD_BYTES + body.remaining();
     for (String field : fields) {
       bytes += field == null ? 0 : FIELD_HEAD_BYTES + field.length();
     }
@@ -126,7 +144,7 @@ public final class Frame {
         out.position(out.position() + field.length());
       }
     }
-    out.put((byte) 0).put(body);
+    out.put((byte) 0).put(body.duplicate());
     return bytes;
   }
 
@@ -153,7 +171,7 @@ public final class Frame {
           throw new ProtocolException("The field " + tag + " is unknown, or given twice.");
         }
       }
-      frame.body = Arrays.copyOfRange(bytes, in.position(), bytes.length);
+      frame.body = in;
       return frame;
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       throw new ProtocolException("A frame ends before its body.");

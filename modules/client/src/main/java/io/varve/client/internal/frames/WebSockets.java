@@ -46,30 +46,39 @@ public final class WebSockets {
    *
    * @param mask the masking key of a client; null on the server
    */
+  @SuppressWarnings("ByteBufferBackingArray") // head has allocated it
   public static byte[] message(int type, List<byte[]> parts, @Nullable Integer mask) {
     int length = 0;
     for (byte[] part : parts) {
       length += part.length;
     }
+    ByteBuffer out = head(type, length, mask, length);
+    int start = out.position();
+    parts.forEach(out::put);
+    if (mask != null) {
+      int unused = mask(out.array(), start, out.limit(), mask);
+    }
+    return out.array();
+  }
+
+  /** Returns the head of a binary message of the server, which {@code length} bytes must follow. */
+  public static ByteBuffer head(int length) {
+    return head(BINARY, length, null, 0).flip();
+  }
+
+  /** Returns a buffer with a head, and with room for {@code spareBytes} after it. */
+  private static ByteBuffer head(int type, int length, @Nullable Integer mask, int spareBytes) {
     int lengthBytes =
         length <= MAX_SHORT_BYTES ? 0 : length <= Character.MAX_VALUE ? Short.BYTES : Long.BYTES;
-    int start = 2 + lengthBytes + (mask == null ? 0 : MASK_BYTES);
-    byte[] message = new byte[start + length];
-    ByteBuffer out = ByteBuffer.wrap(message).put((byte) (FINAL | type));
+    int headBytes = 2 + lengthBytes + (mask == null ? 0 : MASK_BYTES);
+    ByteBuffer out = ByteBuffer.allocate(headBytes + spareBytes).put((byte) (FINAL | type));
     int masked = mask == null ? 0 : MASKED;
     switch (lengthBytes) {
       case 0 -> out.put((byte) (masked | length));
       case Short.BYTES -> out.put((byte) (masked | (MAX_SHORT_BYTES + 1))).putShort((short) length);
       default -> out.put((byte) (masked | (MAX_SHORT_BYTES + 2))).putLong(length);
     }
-    if (mask != null) {
-      out.putInt(mask);
-    }
-    parts.forEach(out::put);
-    if (mask != null) {
-      int unused = mask(message, start, message.length, mask);
-    }
-    return message;
+    return mask == null ? out : out.putInt(mask);
   }
 
   /** Masks or unmasks bytes in place, and returns the key for the bytes that follow. */

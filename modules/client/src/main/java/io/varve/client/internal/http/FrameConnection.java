@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.client.internal.frames.Frame;
 import io.varve.client.internal.frames.FrameDecoder;
 import io.varve.client.internal.frames.WebSockets;
-import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -131,7 +130,7 @@ final class FrameConnection {
   private final class Pending implements Exchange.Carrier {
     private final Exchange exchange;
     private final Thread caller = Thread.currentThread();
-    private @Nullable ByteArrayOutputStream parts;
+    private @Nullable List<Frame> parts;
     private @Nullable Frame response;
     private @Nullable IOException failure;
     private volatile boolean isSettled;
@@ -185,6 +184,9 @@ final class FrameConnection {
     Frame response = call.response;
     if (response != null && response.code() != Frame.ABORTED) {
       exchange.responded(response.code(), nodeId);
+      if (call.parts != null) {
+        response.prependBodies(call.parts);
+      }
       return response;
     }
     if (response == null && (writer.withdraw(bytes) || call.failure instanceof NotRunException)) {
@@ -364,16 +366,15 @@ final class FrameConnection {
     if (call == null) {
       throw new ProtocolException("A response belongs to no call.");
     }
-    if (!call.isSettled && (frame.code() == Frame.MORE || call.parts != null)) {
-      call.parts = Objects.requireNonNullElseGet(call.parts, ByteArrayOutputStream::new);
-      call.parts.writeBytes(frame.body());
+    if (!call.isSettled && frame.code() == Frame.MORE) {
+      call.parts = Objects.requireNonNullElseGet(call.parts, ArrayList::new);
+      call.parts.add(frame);
       call.exchange.setWaiting(true);
     }
     if (frame.code() != Frame.MORE) {
       calls[frame.id()] = null;
       usedIds.clear(frame.id());
       if (!call.isSettled) {
-        frame.setBody(call.parts == null ? frame.body() : call.parts.toByteArray());
         call.response = frame;
         writer.willWake(1);
         answered.add(call.caller);

@@ -12,6 +12,7 @@ import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -57,10 +58,10 @@ public final class Response {
   }
 
   /** The body as a value. */
-  public VarveValue value() {
+  public VarveValue value(BiFunction<byte[], @Nullable String, VarveValue> wrap) {
     Optional<String> declared =
         header(CONTENT_TYPE).filter(type -> !type.equals(VarveValue.OCTET_STREAM));
-    return VarveValue.of(body, declared.orElse(null))
+    return wrap.apply(body, declared.orElse(null))
         .expiringAt(header(Call.EXPIRES).map(Instant::parse).orElse(null));
   }
 

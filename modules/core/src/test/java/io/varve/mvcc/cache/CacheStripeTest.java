@@ -1,4 +1,4 @@
-package io.varve.mvcc.read;
+package io.varve.mvcc.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,7 @@ import io.varve.model.Key;
 import io.varve.model.RandomBytes;
 import io.varve.model.Value;
 import io.varve.mvcc.schema.VersionTables.Version;
+import java.lang.foreign.Arena;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -23,7 +24,7 @@ final class CacheStripeTest {
 
   private static final int PER_SEGMENT = 8;
 
-  private final CacheStripe stripe = new CacheStripe(SEGMENT_BYTES, 4);
+  private final CacheStripe stripe = new CacheStripe(Arena.ofAuto(), SEGMENT_BYTES, 4);
 
   @Test
   void get_absent() {
@@ -33,9 +34,9 @@ final class CacheStripeTest {
   @Test
   void get_valueTombstoneAndAbsence() {
     Value value = Value.wrap(new byte[] {1, 2}, "text/plain");
-    stripe.put(key(1), 1, 5, value);
-    stripe.put(key(2), 2, 6, null);
-    stripe.put(key(3), 3, 0, null);
+    stripe.put(key(1), 1, 5, value, false);
+    stripe.put(key(2), 2, 6, null, false);
+    stripe.put(key(3), 3, 0, null, false);
 
     assertThat(stripe.get(key(1), 1, Integer.MAX_VALUE)).isEqualTo(new Version(5, value));
     assertThat(stripe.get(key(2), 2, Integer.MAX_VALUE)).isEqualTo(new Version(6, null));
@@ -56,15 +57,15 @@ final class CacheStripeTest {
   @Test
   void put_tooLargeForgetsTheOldValue() {
     put(1, 1);
-    stripe.put(key(1), 1, 9, Value.wrap(new byte[SEGMENT_BYTES / 2], null));
+    stripe.put(key(1), 1, 9, Value.wrap(new byte[SEGMENT_BYTES / 2], null), false);
 
     assertThat(stripe.get(key(1), 1, Integer.MAX_VALUE)).isNull();
   }
 
   @Test
   void put_withZeroSegments_cachesNothing() {
-    CacheStripe none = new CacheStripe(SEGMENT_BYTES, 0);
-    none.put(key(1), 1, 1, null);
+    CacheStripe none = new CacheStripe(Arena.ofAuto(), SEGMENT_BYTES, 0);
+    none.put(key(1), 1, 1, null, false);
 
     assertThat(none.get(key(1), 1, Integer.MAX_VALUE)).isNull();
   }
@@ -104,7 +105,7 @@ final class CacheStripeTest {
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
   void get_returnsTheLastPutOrNothing(int seed) {
     Random random = new Random(seed);
-    CacheStripe small = new CacheStripe(1 << (8 + random.nextInt(5)), 2 + random.nextInt(6));
+    CacheStripe small = new CacheStripe(Arena.ofAuto(), 1 << (8 + random.nextInt(5)), 2 + random.nextInt(6));
     int keys = 1 + random.nextInt(400);
     int hashes = 1 + random.nextInt(keys);
     Map<Key, Version> last = new HashMap<>();
@@ -114,7 +115,7 @@ final class CacheStripeTest {
       int hash = Math.floorMod(key.hashCode(), hashes);
       if (random.nextInt(3) == 0) {
         var put = new Version(step, valueOrNot(random));
-        small.put(key, hash, put.revision(), put.value());
+        small.put(key, hash, put.revision(), put.value(), false);
         last.put(key, put);
       } else {
         Version got = small.get(key, hash, Integer.MAX_VALUE);
@@ -136,7 +137,7 @@ final class CacheStripeTest {
   }
 
   private void put(int number, int hash) {
-    stripe.put(key(number), hash, number + 1, value());
+    stripe.put(key(number), hash, number + 1, value(), false);
   }
 
   private static Key key(int number) {
