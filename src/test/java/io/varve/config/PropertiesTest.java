@@ -201,7 +201,8 @@ final class PropertiesTest {
                 Durability.SYNC_ON_INTERVAL,
                 new MvccSettings.Limits(
                     new MemTableLimits(2 << 20, 3, 4 << 20),
-                    new CacheLimits(5 << 20, SpareMemory.isMeasurable() ? SpareMemory.ofThisProcess() : null),
+                    new CacheLimits(
+                        5 << 20, SpareMemory.isMeasurable() ? SpareMemory.ofThisProcess() : null),
                     new IdempotencyLimits(11, 12),
                     new HoldLimits(100, Duration.ofSeconds(14))),
                 new MvccSettings.History(

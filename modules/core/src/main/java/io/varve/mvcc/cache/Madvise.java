@@ -17,24 +17,26 @@ import java.nio.ByteBuffer;
 final class Madvise {
   private static final int MADV_DONTNEED = 4;
 
-  /** A multiple of every size of a page. */
-  private static final long PAGE_BYTES = 64 << 10;
-
-  @SuppressWarnings("restricted") // The manifest enables native access, as RocksDB needs it too.
   private static final MethodHandle MADVISE =
-      Linker.nativeLinker()
-          .downcallHandle(
-              Linker.nativeLinker().defaultLookup().findOrThrow("madvise"),
-              FunctionDescriptor.ofVoid(ADDRESS, JAVA_LONG, JAVA_INT));
+      link("madvise", FunctionDescriptor.ofVoid(ADDRESS, JAVA_LONG, JAVA_INT));
+  private static final MethodHandle PAGE_SIZE =
+      link("getpagesize", FunctionDescriptor.of(JAVA_INT));
 
   private Madvise() {}
+
+  @SuppressWarnings("restricted") // The manifest enables native access, as RocksDB needs it too.
+  private static MethodHandle link(String name, FunctionDescriptor signature) {
+    Linker linker = Linker.nativeLinker();
+    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature);
+  }
 
   /** Gives the whole pages of a direct buffer back to the kernel. Their content is lost. */
   static void discard(ByteBuffer buffer) {
     MemorySegment memory = MemorySegment.ofBuffer(buffer);
-    long skipped = -memory.address() & (PAGE_BYTES - 1);
-    long bytes = (memory.byteSize() - skipped) & -PAGE_BYTES;
     try {
+      long pageBytes = (int) PAGE_SIZE.invokeExact();
+      long skipped = -memory.address() & (pageBytes - 1);
+      long bytes = (memory.byteSize() - skipped) & -pageBytes;
       if (bytes > 0) {
         MADVISE.invokeExact(memory.asSlice(skipped), bytes, MADV_DONTNEED);
       }

@@ -81,7 +81,7 @@ public final class ReadCache implements AutoCloseable {
     try {
       while (!isClosed) {
         long spare = spareBytes.getAsLong();
-        resize(spare);
+        resize(spare < 0 ? 2 * spare : spare); // what has just grown may go on growing
         boolean canShrink = bytes() > (long) stripes.length * segmentBytes;
         long leastMs = canShrink ? MIN_CHECK_MS : IDLE_CHECK_MS;
         wait(Math.clamp(spare / GROWTH_BYTES_PER_MS, leastMs, MAX_CHECK_MS));

@@ -28,10 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads single keys: the memtables first, then the read cache, then the tables. Thread-safe. */
 record VersionReader(
-    MemTables memTables,
-    ReadCache cache,
-    VersionTables tables,
-    CommitTimes times) {
+    MemTables memTables, ReadCache cache, VersionTables tables, CommitTimes times) {
   /** The entry of {@code key} at {@code snapshot}, which the caller has registered, or null. */
   @Nullable Entry get(Key key, long snapshot) {
     Entry stored = stored(key, snapshot);
@@ -98,7 +95,8 @@ record VersionReader(
     if (memTables.view().mayChange(key)) {
       return CompletableFuture.completedFuture(null);
     }
-    return tables.readLater(key)
+    return tables
+        .readLater(key)
         .thenAccept(row -> cache.fill(key, stamp, tables.versionOf(row), /* isAhead= */ true));
   }
 

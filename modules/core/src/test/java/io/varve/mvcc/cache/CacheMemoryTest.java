@@ -107,7 +107,7 @@ final class CacheMemoryTest {
       spare.set(-200 * MIB);
 
       await().until(() -> cache.bytes() <= 16 * MIB);
-      assertThat(before - residentBytes()).isGreaterThan(100 * MIB);
+      assertThat(before - residentBytes()).isGreaterThan(165 * MIB);
       assertThat(cache.hasRoom()).isFalse();
 
       spare.set(200 * MIB);

@@ -105,7 +105,8 @@ final class CacheStripeTest {
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
   void get_returnsTheLastPutOrNothing(int seed) {
     Random random = new Random(seed);
-    CacheStripe small = new CacheStripe(Arena.ofAuto(), 1 << (8 + random.nextInt(5)), 2 + random.nextInt(6));
+    CacheStripe small =
+        new CacheStripe(Arena.ofAuto(), 1 << (8 + random.nextInt(5)), 2 + random.nextInt(6));
     int keys = 1 + random.nextInt(400);
     int hashes = 1 + random.nextInt(keys);
     Map<Key, Version> last = new HashMap<>();
