@@ -1,15 +1,9 @@
 #!/usr/bin/env bash
-# Makes the tables of docs/operate/tuning.md. Arguments choose some of: caches updates large disk. "disk" needs strace.
+# Makes the tables of docs/operate/tuning.md. Arguments choose some of: updates large disk. "disk" needs strace.
 set -euo pipefail
 
 jar=${BENCHMARKS_JAR:-$(dirname "$0")/../../../target/benchmarks.jar}
 tuning=(java -Xms3g -Xmx3g -XX:+UseCompactObjectHeaders -jar "$jar" tuning --rounds 3)
-
-caches() {
-  "${tuning[@]}" --operation READ --count 200000 --threads 1 \
-    --all wal.sync=interval,cache.max-bytes=4MB,rocksdb.block-cache=8MB \
-    defaults rocksdb.block-cache=128MB cache.max-bytes=128MB
-}
 
 updates() {
   "${tuning[@]}" --keys 100000 --count 250000 --all wal.sync=interval \
@@ -30,11 +24,10 @@ disk() {
   done
 }
 
-(($#)) || set -- caches updates large disk
+(($#)) || set -- updates large disk
 for table; do
   printf '\n%s\n\n' "$table"
   case $table in
-    caches) caches ;;
     updates) updates ;;
     large) large ;;
     disk) disk ;;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
 import io.varve.model.api.StoreException;
+import io.varve.mvcc.cache.ReadCache;
 import io.varve.mvcc.recovery.LogOpener;
 import io.varve.mvcc.recovery.LostWriteDetector;
 import io.varve.mvcc.recovery.OpenedLog;
@@ -107,6 +108,7 @@ public final class MvccStoreFactory {
       boolean hasLog,
       StoreException reason) {
     OpenedLog log = null;
+    StoreParts parts = null;
     try {
       StoreId id = new StoreMeta(storage).storeId();
       if (id == null) {
@@ -126,7 +128,7 @@ public final class MvccStoreFactory {
                   _ -> {})
               .openForCopy(hasLog, loss.ofMetadata());
       var synced = new SyncedRevisionFile(settings.directory(), id);
-      var parts = new StoreParts(storage, id, log, events, synced, settings, clock, listener);
+      parts = new StoreParts(storage, id, log, events, synced, settings, clock, listener);
       events.bind(parts.commits);
       parts.state.becomeReadOnly(
           reason.detail()
@@ -137,7 +139,8 @@ public final class MvccStoreFactory {
       return new MvccStore(parts, () -> null);
     } catch (RuntimeException | Error e) {
       try (storage;
-          OpenedLog _ = log) {
+          OpenedLog _ = log;
+          ReadCache _ = parts == null ? null : parts.cache) {
         throw e;
       }
     }
@@ -197,14 +200,17 @@ public final class MvccStoreFactory {
                 events,
                 events::harmlessDamage)
             .open(syncedRevision, left, lostMetadata, unwritable == null);
+    StoreParts parts = null;
     try {
-      var parts = new StoreParts(storage, id, log, events, synced, settings, clock, listener);
+      parts = new StoreParts(storage, id, log, events, synced, settings, clock, listener);
       events.bind(parts.commits);
       parts.recover(syncedRevision, left, unwritable, listener);
       return new MvccStore(parts, unwritable == null ? parts::reopenState : () -> left);
     } catch (RuntimeException | Error e) {
-      log.close();
-      throw e;
+      try (OpenedLog _ = log;
+          ReadCache _ = parts == null ? null : parts.cache) {
+        throw e;
+      }
     }
   }
 }

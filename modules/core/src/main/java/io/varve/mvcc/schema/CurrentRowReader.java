@@ -81,7 +81,11 @@ final class CurrentRowReader {
       isStarting = true;
       running++;
     }
-    threads.execute(this::work);
+    try {
+      threads.execute(this::work);
+    } catch (OutOfMemoryError _) {
+      work(); // the process may have no more threads
+    }
   }
 
   @GuardedBy("this")
