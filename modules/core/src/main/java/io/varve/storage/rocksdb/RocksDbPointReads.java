@@ -47,15 +47,15 @@ final class RocksDbPointReads {
 
   List<byte @Nullable []> getAll(ColumnFamilyHandle family, List<byte[]> keys)
       throws RocksDBException {
-    List<byte @Nullable []> values =
-        new ArrayList<>(
-            keys.size() == 1
-                ? Collections.nCopies(1, null)
-                : db.multiGetAsList(shared, Collections.nCopies(keys.size(), family), keys));
+    List<byte[]> found =
+        keys.size() == 1
+            ? List.of()
+            : db.multiGetAsList(shared, Collections.nCopies(keys.size(), family), keys);
+    List<byte @Nullable []> values = new ArrayList<>(keys.size());
     for (int i = 0; i < keys.size(); i++) {
-      if (values.get(i) == null) { // which multiGetAsList also reports for a read that has failed
-        values.set(i, get(family, keys.get(i)));
-      }
+      // multiGetAsList also returns null for a read that has failed, which a single read reports.
+      byte[] value = i < found.size() ? found.get(i) : null;
+      values.add(value == null ? get(family, keys.get(i)) : value);
     }
     return values;
   }

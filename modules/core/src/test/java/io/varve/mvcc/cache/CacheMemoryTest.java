@@ -48,15 +48,15 @@ final class CacheMemoryTest {
           byte[] bytes = new byte[random.nextInt(random.nextInt(10) == 0 ? 9_000 : 300)];
           random.nextBytes(bytes);
           Value value = Value.wrap(bytes, "a/b").expiringAt(revision);
-          model.put(key, new Version(revision, random.nextInt(10) == 0 ? null : value));
-          cache.replace(key, revision, model.get(key).value(), random.nextInt(4) > 0);
-        } else if (cache.get(key, Integer.MAX_VALUE) instanceof Version cached) {
-          long written = model.get(key).revision();
-          assertThat(cached)
-              .isEqualTo(
-                  cached.isPointer()
-                      ? new Version(written, Value.renewal(written, written))
-                      : model.get(key));
+          var version = new Version(revision, random.nextInt(10) == 0 ? null : value);
+          model.put(key, version);
+          cache.replace(key, revision, version.value(), random.nextInt(4) > 0);
+        } else if (cache.contains(key, false)) {
+          Version last = model.getOrDefault(key, Version.ABSENT);
+          var pointer =
+              new Version(last.revision(), Value.renewal(last.revision(), last.revision()));
+          assertThat(cache.get(key, Integer.MAX_VALUE))
+              .isEqualTo(cache.contains(key, true) ? last : pointer);
           hits++;
         }
       }
