@@ -213,7 +213,7 @@ final class StoreParts {
             settings.limits().holds());
     applier = new CommitApplier(commitLock, memTables, observer, holds, watermarks);
 
-    PruneSafePoint safePoint = new PruneSafePoint(storage, registry);
+    var safePoint = new PruneSafePoint(storage, registry, () -> logged.inForce().policy());
     PruneProgress pruneProgress = new PruneProgress(storage);
     retention =
         new RetentionManager(

@@ -42,7 +42,7 @@ public final class RangeSummary {
   }
 
   /** Returns an empty summary in which a range has the highest number of its keys. */
-  public static RangeSummary ofMaxima() {
+  static RangeSummary ofMaxima() {
     return new RangeSummary(Math::max);
   }
 

@@ -22,18 +22,11 @@ public record SafePoints(RangeMap<Long> byKey) {
     return new SafePoints(byKey.combine(others.byKey, Math::max));
   }
 
-  /** Returns the safe points of a summary of {@link RangeSummary#ofMaxima}. */
-  public static SafePoints of(RangeSummary removed) {
-    return NONE.raise(new SafePoints(removed.toMap()));
-  }
-
-  /**
-   * Returns these safe points within the bounds of a {@link RangeSummary}, which may raise some.
-   */
-  public SafePoints bounded() {
-    RangeSummary summary = RangeSummary.ofMaxima();
+  /** Returns these safe points as a {@link SafePointSummary} joins them, which may raise some. */
+  public SafePoints bounded(RangeMap<?> rules) {
+    var summary = new SafePointSummary(rules);
     byKey.parts().forEach(part -> summary.add(part.range(), part.value()));
-    return of(summary);
+    return summary.toSafePoints();
   }
 
   /** Returns the keys that cannot be read at {@code revision}. */

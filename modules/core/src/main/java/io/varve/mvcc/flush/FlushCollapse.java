@@ -7,7 +7,7 @@ import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Value;
 import io.varve.model.history.RangeMap;
-import io.varve.model.history.RangeSummary;
+import io.varve.model.history.SafePointSummary;
 import io.varve.model.history.SafePoints;
 import io.varve.mvcc.prune.PruneRule;
 import io.varve.mvcc.prune.PruneSafePoint;
@@ -52,13 +52,13 @@ record FlushCollapse(RangeMap<PruneRule> rules, Function<Key, long[]> snapshots)
   }
 
   private SafePoints safePointsFor(ImmutableMemTables immutable) {
-    RangeSummary lower = RangeSummary.ofMaxima();
-    RangeSummary upper = RangeSummary.ofMaxima();
+    var lower = new SafePointSummary(rules);
+    var upper = new SafePointSummary(rules);
     immutable.forEachKey(raising(lower), raising(upper));
-    return SafePoints.of(lower).raise(SafePoints.of(upper));
+    return lower.toSafePoints().raise(upper.toSafePoints());
   }
 
-  private KeyVisitor raising(RangeSummary safePoints) {
+  private KeyVisitor raising(SafePointSummary safePoints) {
     return (key, newestFirst) -> {
       long needed = newestFirst.size() > 1 ? forEachKept(key, newestFirst, _ -> {}) : 0;
       if (needed > 0) {

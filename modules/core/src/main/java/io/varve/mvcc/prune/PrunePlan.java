@@ -4,7 +4,8 @@ import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Value;
-import io.varve.model.history.RangeSummary;
+import io.varve.model.history.RangeMap;
+import io.varve.model.history.SafePointSummary;
 import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.schema.VersionedKeyCodec;
@@ -45,7 +46,7 @@ final class PrunePlan {
   final List<HeldKeyTable.HeldKey> held = new ArrayList<>();
 
   /** The safe points that the removals require. */
-  final RangeSummary safePoints = RangeSummary.ofMaxima();
+  final SafePointSummary safePoints;
 
   /** Whether a snapshot keeps a value, and not only tombstones. */
   boolean holdsValues;
@@ -73,6 +74,7 @@ final class PrunePlan {
       HeldRevisions snapshots,
       Predicate<Key> hasUnflushed,
       TemporaryKeys temporary) {
+    this.safePoints = new SafePointSummary(RangeMap.of(false).update(task.range(), _ -> true));
     this.temporary = temporary;
     this.keys = sorted;
     this.task = task;

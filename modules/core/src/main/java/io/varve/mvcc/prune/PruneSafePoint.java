@@ -3,6 +3,7 @@ package io.varve.mvcc.prune;
 import io.varve.log.codec.RetentionCodec;
 import io.varve.model.Invariant;
 import io.varve.model.KeyRange;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.SafePoints;
 import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.read.SnapshotRegistry;
@@ -12,6 +13,7 @@ import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedRowWriter;
 import io.varve.storage.SstIngestion;
 import io.varve.storage.StorageService;
+import java.util.function.Supplier;
 
 /**
  * Raises safe points, on disk and in memory.
@@ -20,7 +22,7 @@ import io.varve.storage.StorageService;
  * points of the plan, and keeps the versions that the returned revisions need. Used by one
  * maintenance thread.
  */
-public record PruneSafePoint(StorageService storage, SnapshotRegistry snapshots) {
+public record PruneSafePoint(StorageService storage, SnapshotRegistry snapshots, Supplier<RetentionPolicy> policy) {
   public SafePoints current() {
     return snapshots.safePoints();
   }
@@ -38,7 +40,7 @@ public record PruneSafePoint(StorageService storage, SnapshotRegistry snapshots)
     long highest = needed.highest(KeyRange.ALL);
     Invariant.check(
         highest <= visible, "a safe point must not exceed the visible revision", visible, highest);
-    SafePoints raised = current().raise(needed).bounded();
+    SafePoints raised = current().raise(needed).bounded(policy.get().byKey());
     if (!raised.equals(current())) {
       new SafePointTable(storage).write(raised);
     }

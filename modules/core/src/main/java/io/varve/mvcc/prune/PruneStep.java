@@ -114,7 +114,7 @@ public record PruneStep(
       while (plan.step(storage) && plan.heapBytes() < maxHeapBytes) {
         run.yieldToFlush();
       }
-      SafePoints needed = SafePoints.of(plan.safePoints);
+      SafePoints needed = plan.safePoints.toSafePoints();
       if (task.isDry() || published.raise(needed).equals(published) || raise(needed, snapshots)) {
         if (plan.removals.count() > 0 && !task.isDry()) {
           remove(plan.removals);

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,7 +24,7 @@ final class RangeSummaryTest {
     SafePoints all = SafePoints.NONE.raise(KeyRange.ALL, 1);
     Map<Key, Long> removed = new HashMap<>();
     for (long revision = 2; revision < 7; revision++) {
-      RangeSummary prune = RangeSummary.ofMaxima();
+      var prune = new SafePointSummary(RangeMap.of(0));
       for (Key key :
           Stream.generate(
                   () ->
@@ -35,7 +36,7 @@ final class RangeSummaryTest {
         prune.add(key, revision);
         removed.put(key, revision);
       }
-      all = all.raise(SafePoints.of(prune)).bounded();
+      all = all.raise(prune.toSafePoints()).bounded(RangeMap.of(0));
     }
 
     RangeMap<Long> byKey = all.byKey();
@@ -44,6 +45,28 @@ final class RangeSummaryTest {
     for (String quiet : List.of("config/", "shop/config/", "team-7/config/")) {
       assertThat(all.highest(KeyRange.prefix(Key.of(quiet)))).as(quiet).isOne();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 200})
+  void safePoints_ofBusyNeighbors_stayOutOfAPrefixWithItsOwnRule(int sharedBytes) {
+    String folder = "k".repeat(sharedBytes) + "/";
+    KeyRange kept = KeyRange.prefix(Key.of(folder + "1340"));
+    RangeMap<Boolean> rules = RangeMap.of(false).update(kept, _ -> true);
+    List<Key> busy =
+        IntStream.range(0, 20_000)
+            .mapToObj(i -> Key.of(folder + i))
+            .filter(key -> !kept.contains(key))
+            .sorted()
+            .toList();
+    var prune = new SafePointSummary(rules);
+    busy.forEach(key -> prune.add(key, 33));
+
+    SafePoints all = SafePoints.NONE.raise(kept, 22).raise(prune.toSafePoints()).bounded(rules);
+
+    assertThat(all.lowest(kept)).isEqualTo(22);
+    assertThat(all.highest(kept)).isEqualTo(22);
+    assertThat(busy).allMatch(key -> all.byKey().get(key) == 33);
   }
 
   @ParameterizedTest

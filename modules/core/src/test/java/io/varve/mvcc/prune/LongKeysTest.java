@@ -10,6 +10,7 @@ import io.varve.model.Revision;
 import io.varve.model.Value;
 import io.varve.model.history.Cutoff;
 import io.varve.model.history.RangeMap;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.expiry.Expiry;
@@ -231,7 +232,7 @@ final class LongKeysTest {
     StoreMeta meta = new StoreMeta(storage);
     return new PruneStep(
         storage,
-        new PruneSafePoint(meta.storage(), snapshots),
+        new PruneSafePoint(meta.storage(), snapshots, () -> RetentionPolicy.DEFAULTS),
         new ExpiryTable(storage, new ManualClock(0)),
         new GarbageCompactor(storage, () -> 0),
         () -> NEWEST,

@@ -8,6 +8,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Value;
 import io.varve.model.history.Cutoff;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.TemporaryKeys;
 import io.varve.mvcc.ManualClock;
 import io.varve.mvcc.expiry.ExpiryTable;
@@ -162,7 +163,7 @@ final class PruneStepTest {
     StoreMeta meta = new StoreMeta(storage);
     return new PruneStep(
         storage,
-        new PruneSafePoint(meta.storage(), snapshots),
+        new PruneSafePoint(meta.storage(), snapshots, () -> RetentionPolicy.DEFAULTS),
         new ExpiryTable(storage, new ManualClock(0)),
         new GarbageCompactor(storage, () -> 0),
         () -> NEWEST,

@@ -11,6 +11,7 @@ import io.varve.model.Revision;
 import io.varve.model.StoreFailure;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
+import io.varve.model.history.RetentionPolicy;
 import io.varve.model.history.SafePoints;
 import io.varve.mvcc.prune.PruneSafePoint;
 import io.varve.mvcc.schema.SafePointTable;
@@ -48,7 +49,7 @@ final class SnapshotRegistryTest {
   }
 
   private PruneSafePoint safePoint(StoreMeta meta) {
-    return new PruneSafePoint(meta.storage(), registry);
+    return new PruneSafePoint(meta.storage(), registry, () -> RetentionPolicy.DEFAULTS);
   }
 
   @Test

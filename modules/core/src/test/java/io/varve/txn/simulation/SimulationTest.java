@@ -31,7 +31,7 @@ final class SimulationTest {
   private static final int ENOUGH_SEEDS = 200;
 
   /** Seeds that showed a bug. They run with any number of seeds. */
-  private static final long[] FIXED_SEEDS = {26, 216, 496, 936};
+  private static final long[] FIXED_SEEDS = {26, 57, 216, 496, 936};
 
   private static final Map<String, AtomicLong> EVENTS = Simulation.newTally();
 
