@@ -9,7 +9,8 @@ from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 REPLACEMENTS = {
     r"\basync (def|with|for)\b": r"\1",
     r"\bawait ": "",
-    r"\bAwaitable\[(\w+)\]": r"\1",
+    r"\bAwaitable\[(\w+)\](?: \| \1\b)?": r"\1",
+    r" \| AsyncIterable\[.*?\]|\bAsyncIterable, ": "",
     r"\bAwaitable, ": "",
     r"\bAsync(Client|Generator|Iterator|ExitStack)\b": r"\1",
     r"\bAbstractAsyncContextManager\b": "AbstractContextManager",
@@ -17,7 +18,7 @@ REPLACEMENTS = {
     r"\basynccontextmanager\b": "contextmanager",
     r"\b__a(enter|exit|iter|next)__\b": r"__\1__",
     r"\ba(close|closing|iter_bytes|next|read)\b": r"\1",
-    r"\b_with_asyncio\b": "_with_threads",
+    r"_with_asyncio\b": "_with_threads",
     r"\bvarve\.asyncio\b": "varve",
 }
 

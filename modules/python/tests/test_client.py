@@ -103,6 +103,7 @@ class BlockingTest(unittest.TestCase):
         self.assertEqual([(e.key, e.value) for e in self.client.scan(key)], [(key, value)])
 
     def test_commit_is_repeated_while_its_transaction_is_busy(self):
+        self.enterContext(mock.patch("varve._blocking.connections.call_of", return_value=None))
         commits, runs, send = [], [], httpx.HTTPTransport.handle_request
 
         def busy_once(transport, request):
@@ -160,7 +161,7 @@ class AsyncioTest(unittest.IsolatedAsyncioTestCase):
         self.client = await self.enterAsyncContext(varve.asyncio.Client(self.url))
 
     async def relay(self, reader, writer):
-        """Forwards a connection, but keeps back the puts that have the message `hold`."""
+        """Forwards a connection, but no WebSocket, and no put that has the message `hold`."""
         replies, server = await asyncio.open_connection(URL.host, URL.port)
 
         async def respond():
@@ -169,6 +170,8 @@ class AsyncioTest(unittest.IsolatedAsyncioTestCase):
 
         responding = asyncio.create_task(respond())
         while data := await reader.read(65536):
+            if data.startswith(b"GET /v1/frames"):
+                break
             if b"Varve-Message: hold" in data:
                 self.held.put_nowait(data if data.endswith(b"late") else data + b"late")
                 await reader.read()

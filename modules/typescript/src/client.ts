@@ -1,7 +1,10 @@
+import { load } from './bulk.ts';
+import { checkFunction, checkOptions, checkValue, RANGE } from './checks.ts';
 import { Configuration, type Parser } from './configuration.ts';
 import { VarveError } from './errors.ts';
-import { duration, type Json, toMember, toUrl } from './json.ts';
+import { checkedKey, duration, type Json, toMember, toUrl } from './json.ts';
 import { Lock, type LockOptions } from './leases.ts';
+import { get, post, queryOf, type Request, withMessage } from './messages.ts';
 import {
   Bounds,
   type Condition,
@@ -11,23 +14,31 @@ import {
   Entry,
   encode,
   type Key,
+  type Loaded,
   type Operation,
   type Outcome,
   operationJson,
   type Range,
   type Reverted,
+  rawEntry,
   resultOf,
   type State,
   stateMember,
   stateText,
+  type Tag,
+  tagOf,
   type Value,
   type Version,
   versionOf,
+  type Write,
 } from './model.ts';
 import { Transaction } from './transaction.ts';
-import { get, post, type Request, Transport, withMessage } from './transport.ts';
+import { Transport } from './transport.ts';
 import { Watch } from './watch.ts';
 import { type Handler, type WorkOptions, work } from './worker.ts';
+
+const KEY = '/v1/kv/{key}';
+const PAGE_ENTRIES = 1000;
 
 export interface ClientOptions {
   /**
@@ -37,7 +48,7 @@ export interface ClientOptions {
   url?: string | readonly string[];
   /** A token, or a function that is asked for each request. The default is `VARVE_TOKEN`. */
   token?: string | (() => string | Promise<string>);
-  /** Replaces the global `fetch`, for example to present a client certificate. */
+  /** Replaces the global `fetch`, for example to present a client certificate. All calls then use it, which is slower. */
   fetch?: typeof fetch;
   /** How long one attempt may take. The default is 10 s. */
   timeoutMs?: number;
@@ -59,6 +70,20 @@ export interface ReadOptions extends CallOptions {
 
 export interface ScanOptions extends Range, ReadOptions {
   reverse?: boolean;
+  /** The most entries to yield. */
+  limit?: number;
+}
+
+export interface WatchOptions extends Range, CallOptions {
+  /** A revision, or a `Commit.position`. By default, the watch begins now. */
+  after?: number | string;
+  /** Without `after`, the watch first yields all entries as one commit. */
+  snapshot?: boolean;
+}
+
+export interface TagOptions extends ReadOptions, WriteOptions {
+  /** Whether the tag may already name another state. */
+  move?: boolean;
 }
 
 export interface WriteOptions extends CallOptions {
@@ -85,23 +110,26 @@ export class Client implements Disposable {
   readonly #transport: Transport;
 
   constructor(options: ClientOptions = {}) {
-    if (typeof options !== 'object' || Array.isArray(options) || options instanceof URL) {
-      throw new TypeError("Pass the address as an option: { url: 'http://localhost:8080' }.");
-    }
-    const variables = globalThis.process?.env ?? {};
+    checkOptions(options, 'url', 'token', 'fetch', 'timeoutMs', 'retryForMs', 'warn');
+    if (options.timeoutMs === 0) throw new RangeError('timeoutMs must be positive, or Infinity.');
+    const variables = process.env;
     const url = options.url ?? (variables.VARVE_URL || 'http://localhost:8080');
     const urls = (typeof url === 'string' ? url.split(',') : url).map((each) => each.trim());
-    if (urls.length === 0 || !urls.every((each) => /^https?:\/\/[^@]+$/.test(each))) {
+    if (
+      urls.length === 0 ||
+      !urls.every((each) => /^https?:\/\/[^@?#]+$/.test(each) && URL.canParse(each))
+    ) {
       throw new TypeError('Each URL needs a scheme and a host, such as http://localhost:8080.');
     }
     const token = options.token ?? variables.VARVE_TOKEN;
     this.#transport = new Transport({
       urls: urls.map((each) => each.replace(/\/+$/, '')),
       token: typeof token !== 'string' ? token : token ? () => token : undefined,
-      fetch: options.fetch ?? fetch,
+      fetch: options.fetch,
       timeoutMs: options.timeoutMs ?? 10_000,
       retryForMs: options.retryForMs ?? 30_000,
-      warn: options.warn ?? console.warn,
+      // A failure of the application's function must not end the background work that reports to it.
+      warn: (...words) => void Promise.try(options.warn ?? console.warn, ...words).catch(() => {}),
     });
   }
 
@@ -115,10 +143,14 @@ export class Client implements Disposable {
   }
 
   /** Returns the entry of a key, if the key exists. */
-  async get(key: Key, { at, signal }: ReadOptions = {}): Promise<Entry | undefined> {
-    const request = get(`/v1/entries-b64/${toUrl(key)}`, stateMember(at), signal);
+  async get(key: Key, options: ReadOptions = {}): Promise<Entry | undefined> {
+    checkOptions(options, 'at', 'signal');
+    const [subject, { at, signal }] = [checkedKey(key), options];
+    const query = at === undefined ? undefined : queryOf(stateMember(at));
     try {
-      return new Entry((await this.#transport.send(request)).json);
+      const request = { method: 'GET', route: KEY, subject, query, headers: {}, signal };
+      const { headers, body } = await this.#transport.send(request);
+      return rawEntry(subject, headers, body);
     } catch (error) {
       if (error instanceof VarveError && error.code === 'KEY_NOT_FOUND') return undefined;
       throw error;
@@ -127,32 +159,82 @@ export class Client implements Disposable {
 
   /** Writes a key, and returns the revision. */
   async put(key: Key, value: Value, options: PutOptions = {}): Promise<number> {
+    checkOptions(options, 'ttlMs', 'message', 'signal');
     const [content, contentType] = encode(value);
     const body = typeof content === 'string' ? content : new Uint8Array(content); // for retries
-    const headers: Record<string, string> = { 'Content-Type': contentType };
+    const headers: Request['headers'] = { 'Content-Type': contentType };
     if (options.ttlMs !== undefined) headers['Varve-Expires'] = duration(options.ttlMs);
-    const request = { method: 'PUT', target: `/v1/kv-b64/${toUrl(key)}`, body, headers };
+    const request = { method: 'PUT', route: KEY, subject: checkedKey(key), headers, body };
     return (await this.#write(request, options)).revision;
+  }
+
+  /** Writes a new key with a prefix, and returns it. Such keys sort by their commits. */
+  async append(prefix: Key, value: Value, options: PutOptions = {}): Promise<Key> {
+    checkOptions(options, 'ttlMs', 'message', 'signal');
+    const { ttlMs, ...rest } = options;
+    return (await this.commit([{ append: prefix, value, ttlMs }], rest)).results[0] as Key;
   }
 
   /** Deletes a key, and returns whether the key existed. */
   async delete(key: Key, options: WriteOptions = {}): Promise<boolean> {
-    const request = { method: 'DELETE', target: `/v1/kv-b64/${toUrl(key)}` };
+    checkOptions(options, 'message', 'signal');
+    const request = { method: 'DELETE', route: KEY, subject: checkedKey(key), headers: {} };
     return (await this.#write(request, options)).deleted;
+  }
+
+  /**
+   * Deletes a range of any size, and returns the revision. To prevent accidents, the range needs a
+   * bound, and no bound may be empty.
+   */
+  async deleteRange(range: Range, options: WriteOptions = {}): Promise<number> {
+    checkOptions(options, 'message', 'signal');
+    return (await this.commit([{ deleteRange: range }], options)).revision;
+  }
+
+  /**
+   * Applies any number of writes in their order, in commits of up to 1 MB. A load is not atomic. If
+   * it fails after its first commit, it throws a `BulkLoadError`.
+   */
+  async bulkLoad(
+    writes: Iterable<Write> | AsyncIterable<Write>,
+    options: WriteOptions = {},
+  ): Promise<Loaded> {
+    checkOptions(options, 'message', 'signal');
+    Transaction.requireNone(this.#transport);
+    return load(this.#transport, writes, options);
   }
 
   /** Yields the entries of a range in the order of their keys, all from one state. */
   async *scan(options: ScanOptions = {}): AsyncGenerator<Entry> {
+    checkOptions(options, ...RANGE, 'reverse', 'limit', 'at', 'signal');
+    let left = options.limit ?? Infinity;
     const bounds = new Bounds(options);
-    if (bounds.isEmpty) return;
-    const query = { ...bounds.query(), ...stateMember(options.at), reverse: options.reverse };
+    if (bounds.isEmpty || left === 0) return;
+    const order = { reverse: options.reverse, limit: Math.min(left, PAGE_ENTRIES) };
+    const query = { ...bounds.query(), ...stateMember(options.at), ...order };
     for await (const page of this.#pages('/v1/entries', query, options.signal)) {
-      for (const member of page.entries) yield new Entry(member);
+      for (const member of page.entries) {
+        yield new Entry(member);
+        if (--left === 0) return;
+      }
     }
+  }
+
+  /** Returns the number of keys in a range. */
+  async count(options: Range & ReadOptions = {}): Promise<number> {
+    checkOptions(options, ...RANGE, 'at', 'signal');
+    const bounds = new Bounds(options);
+    const request = get(
+      '/v1/count',
+      { ...bounds.query(), ...stateMember(options.at) },
+      options.signal,
+    );
+    return bounds.isEmpty ? 0 : (await this.#transport.send(request)).json().keys;
   }
 
   /** Runs `operations` atomically, if all conditions in `when` are true. */
   async commit(operations: readonly Operation[], options: CommitOptions = {}): Promise<Outcome> {
+    checkOptions(options, 'when', 'otherwise', 'message', 'signal');
     const body = {
       compare: options.when?.map(conditionJson),
       success: operations.map(operationJson),
@@ -172,15 +254,20 @@ export class Client implements Disposable {
     work: (transaction: Transaction) => T | Promise<T>,
     options: WriteOptions & { timeoutMs?: number } = {},
   ): Promise<T> {
+    checkFunction(work, 'work');
+    checkOptions(options, 'timeoutMs', 'message', 'signal');
+    if (options.timeoutMs === Infinity)
+      throw new RangeError('A transaction needs a finite timeout.');
     Transaction.requireNone(this.#transport);
     return Transaction.run(this.#transport, work, options);
   }
 
   /** Yields the retained versions of a key, newest first. */
-  async *history(key: Key, { signal }: CallOptions = {}): AsyncGenerator<Version> {
+  async *history(key: Key, options: CallOptions = {}): AsyncGenerator<Version> {
+    checkOptions(options, 'signal');
     for (let before: number | undefined; ;) {
-      const query = { encoding: 'base64url', key: toUrl(key), before };
-      const { json } = await this.#transport.send(get('/v1/history', query, signal));
+      const query = { encoding: 'base64url', key: toUrl(checkedKey(key)), before };
+      const json = (await this.#transport.send(get('/v1/history', query, options.signal))).json();
       for (const member of json.versions) yield versionOf(member, json.key);
       if (!json.more) return;
       before = json.versions.at(-1).revision;
@@ -191,6 +278,8 @@ export class Client implements Disposable {
   async *diff(
     options: Range & CallOptions & { since: State; until?: State },
   ): AsyncGenerator<Difference> {
+    checkOptions(options, ...RANGE, 'since', 'until', 'signal');
+    checkValue('since', options.since);
     const from = stateText(options.since);
     const to = options.until === undefined ? undefined : stateText(options.until);
     const query = { ...new Bounds(options).query(), from, to, values: true };
@@ -201,6 +290,8 @@ export class Client implements Disposable {
 
   /** Returns the keys of a prefix to a past state, in one new commit. */
   async revert(prefix: Key, to: State, options: WriteOptions = {}): Promise<Reverted> {
+    checkValue('prefix', prefix);
+    checkValue('at', to);
     return this.#revert({ prefix: toMember(prefix), ...stateMember(to, 'tag') }, options);
   }
 
@@ -209,9 +300,50 @@ export class Client implements Disposable {
     return this.#revert({ commit: revision }, options);
   }
 
+  /**
+   * Names the newest or a past state of a prefix, and keeps it until the tag is deleted. Throws a
+   * `ConflictError` if the tag names another state, unless it may `move`.
+   */
+  async tag(name: string, prefix: Key = '', options: TagOptions = {}): Promise<Tag> {
+    checkValue('prefix', prefix);
+    checkOptions(options, 'at', 'move', 'message', 'signal');
+    const { at, move, message, signal } = options;
+    const body = { name, prefix: toMember(prefix), move, ...stateMember(at, 'tag') };
+    Transaction.requireNone(this.#transport);
+    const request = withMessage(post('/v1/tags', body, { signal }), message);
+    return tagOf((await this.#transport.sendOnce(request)).json());
+  }
+
+  /** Returns the tags that cover a key with a prefix, the newest state first. */
+  async tags(prefix: Key = '', options: CallOptions = {}): Promise<Tag[]> {
+    checkValue('prefix', prefix);
+    checkOptions(options, 'signal');
+    const request = get('/v1/tags', new Bounds({ prefix }).query(), options.signal);
+    return (await this.#transport.send(request)).json().tags.map(tagOf);
+  }
+
+  /** Deletes a tag of exactly this prefix, and returns whether the tag existed. */
+  async deleteTag(name: string, prefix: Key = '', options: CallOptions = {}): Promise<boolean> {
+    checkValue('prefix', prefix);
+    checkOptions(options, 'signal');
+    Transaction.requireNone(this.#transport);
+    const query = { name, encoding: 'base64url', prefix: toUrl(prefix) };
+    try {
+      await this.#transport.sendOnce({
+        ...get('/v1/tags', query, options.signal),
+        method: 'DELETE',
+      });
+      return true;
+    } catch (error) {
+      if (error instanceof VarveError && error.code === 'TAG_NOT_FOUND') return false;
+      throw error;
+    }
+  }
+
   /** Opens a watch of the commits after a revision, after a `Commit.position`, or from now on. */
-  async watch(options: Range & CallOptions & { after?: number | string } = {}): Promise<Watch> {
-    return Watch.open(this.#transport, new Bounds(options), options.after, options.signal);
+  async watch(options: WatchOptions = {}): Promise<Watch> {
+    checkOptions(options, ...RANGE, 'after', 'snapshot', 'signal');
+    return Watch.open(this.#transport, new Bounds(options), options);
   }
 
   /**
@@ -219,11 +351,14 @@ export class Client implements Disposable {
    * throws, the last good configuration stays, and the writer is told; at the start, this method
    * throws. A prefix without keys is rejected unless it is `optional`.
    */
-  configuration<T>(
+  async configuration<T>(
     prefix: string,
     parse: Parser<T>,
     options: { optional?: boolean } = {},
   ): Promise<Configuration<T>> {
+    checkValue('prefix', prefix);
+    checkFunction(parse, 'parse');
+    checkOptions(options, 'optional');
     return Configuration.open(this.#transport, prefix, parse, options.optional);
   }
 
@@ -232,6 +367,8 @@ export class Client implements Disposable {
    * if the lock is not free within `timeoutMs`.
    */
   async lock(name: string, options: LockOptions = {}): Promise<Lock> {
+    checkValue('lock', name);
+    checkOptions(options, 'timeoutMs', 'leaseMs', 'signal');
     return Lock.acquire(this.#transport, name, options);
   }
 
@@ -241,8 +378,9 @@ export class Client implements Disposable {
     value: Value,
     options: CallOptions & { delayMs?: number } = {},
   ): Promise<string> {
-    const operation = { enqueue: queue, value, delayMs: options.delayMs };
-    return String((await this.commit([operation], options)).results[0]);
+    checkOptions(options, 'delayMs', 'message', 'signal');
+    const { delayMs, ...rest } = options;
+    return String((await this.commit([{ enqueue: queue, value, delayMs }], rest)).results[0]);
   }
 
   /**
@@ -256,10 +394,12 @@ export class Client implements Disposable {
 
   #write(request: Request, { message, signal }: WriteOptions): Promise<Json> {
     Transaction.requireNone(this.#transport);
-    return this.#transport.write(withMessage({ ...request, signal }, message));
+    request.signal = signal;
+    return this.#transport.write(withMessage(request, message));
   }
 
   async #revert(body: Json, options: WriteOptions): Promise<Reverted> {
+    checkOptions(options, 'message', 'signal');
     const done = await this.#write(post('/v1/revert', body), options);
     return {
       revision: done.revision,
@@ -271,7 +411,7 @@ export class Client implements Disposable {
 
   async *#pages(path: string, first: Json, signal?: AbortSignal): AsyncGenerator<Json> {
     for (let query = first; query;) {
-      const { json } = await this.#transport.send(get(path, query, signal));
+      const json = (await this.#transport.send(get(path, query, signal))).json();
       yield json;
       query = json.nextPageToken && { pageToken: json.nextPageToken };
     }

@@ -1,10 +1,13 @@
 // Live configuration that reports back. See "Reports" in Varve's HTTP API.
 
+import { finished } from './checks.ts';
 import { HistoryGoneError, RejectedError } from './errors.ts';
-import type { Json } from './json.ts';
+import { type Json, typeName } from './json.ts';
 import { processName } from './leases.ts';
+import { get, post } from './messages.ts';
 import { Bounds, Entry } from './model.ts';
-import { Backoff, get, post, sleep, type Transport } from './transport.ts';
+import { Backoff, sleep } from './timers.ts';
+import type { Transport } from './transport.ts';
 import { Watch } from './watch.ts';
 
 const REPORT_MS = 5000;
@@ -46,8 +49,11 @@ export class Configuration<T> implements AsyncDisposable {
     return configuration;
   }
 
-  /** The newest configuration that was accepted. */
+  /** The newest configuration that was accepted. Throws if the client was closed before this object. */
   get current(): T {
+    if (this.#signal.aborted && !this.#closing.signal.aborted) {
+      throw new Error('The configuration is no longer followed, because its client is closed.');
+    }
     return this.#current;
   }
 
@@ -64,16 +70,15 @@ export class Configuration<T> implements AsyncDisposable {
   async #read(): Promise<[Map<string, Entry>, number]> {
     const entries = new Map<string, Entry>();
     for (let query = new Bounds({ prefix: this.#prefix }).query(); ;) {
-      const { json, response } = await this.#transport.send(
-        get('/v1/entries', query, this.#signal),
-      );
+      const reply = await this.#transport.send(get('/v1/entries', query, this.#signal));
+      const json = reply.json();
       for (const member of json.entries) {
         if (typeof member.key === 'string') {
           entries.set(member.key.slice(this.#prefix.length), new Entry(member));
         }
       }
       if (!json.nextPageToken) {
-        this.#position = `${response.headers.get('Varve-Store-Id')}-${json.revision}`;
+        this.#position = `${reply.headers['varve-store-id']}-${json.revision}`;
         return [entries, json.revision];
       }
       query = { pageToken: json.nextPageToken };
@@ -83,7 +88,7 @@ export class Configuration<T> implements AsyncDisposable {
   async #load(): Promise<void> {
     const [entries, revision] = await this.#read();
     try {
-      this.#current = await this.#parse(entries);
+      this.#current = finished(await this.#parse(entries));
       this.#status = { state: 'APPLIED', revision, appliedRevision: revision };
     } catch (error) {
       const reason = reasonOf(error);
@@ -114,7 +119,10 @@ export class Configuration<T> implements AsyncDisposable {
   async #awaitChange(): Promise<void> {
     const bounds = new Bounds({ prefix: this.#prefix });
     try {
-      const commits = await Watch.open(this.#transport, bounds, this.#position, this.#signal);
+      const commits = await Watch.open(this.#transport, bounds, {
+        after: this.#position,
+        signal: this.#signal,
+      });
       for await (const _ of commits) return;
     } catch (error) {
       if (!(error instanceof HistoryGoneError)) throw error; // otherwise the keys are read anew
@@ -145,7 +153,9 @@ export class Configuration<T> implements AsyncDisposable {
 /** The message of any error but a `RejectedError` may quote a value. */
 function reasonOf(error: unknown): string {
   if (!(error instanceof RejectedError && error.message)) {
-    return `Parsing has failed with ${error instanceof Error ? error.name : 'an error'}.`;
+    return `Parsing has failed with ${typeName(error)}.`;
   }
-  return error.message.slice(0, MAX_REASON_CHARS).replace(/[\p{Cc}\p{Cf}\p{Cs}]/gu, ' ');
+  return String(error.message)
+    .slice(0, MAX_REASON_CHARS)
+    .replace(/[\p{Cc}\p{Cf}\p{Cs}]/gu, ' ');
 }

@@ -1,4 +1,4 @@
-/** A call has failed. Unless the error is an {@link UnknownOutcomeError}, nothing was written. */
+/** A call has failed. Nothing was written, except with `UnknownOutcomeError` or `BulkLoadError`. */
 export class VarveError extends Error {
   override readonly name: string = 'VarveError';
   /** A stable name for the reason, such as `VALUE_TOO_LARGE`. */
@@ -35,6 +35,14 @@ export class UnavailableError extends VarveError {
 /** A write may have been applied. It cannot be applied after a later write of this client. */
 export class UnknownOutcomeError extends VarveError {
   override readonly name = 'UnknownOutcomeError';
+}
+
+/** A bulk load has stopped after its first `committed` operations, which stay. */
+export class BulkLoadError extends VarveError {
+  override readonly name = 'BulkLoadError';
+  readonly committed: number = 0;
+  /** If false, the operations of one more request may have been committed. */
+  readonly isExact: boolean = true;
 }
 
 /** Another commit has changed the keys on which a transaction or an undo depends. */

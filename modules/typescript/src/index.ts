@@ -7,11 +7,14 @@ export type {
   PutOptions,
   ReadOptions,
   ScanOptions,
+  TagOptions,
+  WatchOptions,
   WriteOptions,
 } from './client.ts';
 export { Client } from './client.ts';
 export type { Configuration, Parser } from './configuration.ts';
 export {
+  BulkLoadError,
   ConflictError,
   ForbiddenError,
   HistoryGoneError,
@@ -32,13 +35,16 @@ export type {
   Fence,
   Job,
   Key,
+  Loaded,
   Operation,
   Outcome,
   Range,
   Reverted,
   State,
+  Tag,
   Value,
   Version,
+  Write,
 } from './model.ts';
 export type { Transaction } from './transaction.ts';
 export type { Watch } from './watch.ts';

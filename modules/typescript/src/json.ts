@@ -9,38 +9,76 @@ declare global {
   }
 }
 
-/** The objects that `JSON.stringify` would write as empty. */
-const OPAQUE = [Map, Set, Promise, ArrayBuffer, Blob, Error, RegExp];
-
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** Parses JSON. An integer that a `number` would round becomes a `bigint`. */
 export function parse(text: string): Json {
-  if (!/\d{16}/.test(text)) return JSON.parse(text);
-  return JSON.parse(text, (_, value, context?: { source?: string }) => {
-    const source = context?.source ?? '';
-    return /^-?\d+$/.test(source) && !Number.isSafeInteger(value) ? BigInt(source) : value;
+  return /\d{16}/.test(text) ? JSON.parse(text, exactInteger) : JSON.parse(text);
+}
+
+function exactInteger(_: string, value: unknown, context?: { source?: string }): unknown {
+  const source = context?.source ?? '';
+  return /^-?\d+$/.test(source) && !Number.isSafeInteger(value) ? BigInt(source) : value;
+}
+
+/** Parses a value. Any other number that a `number` would round stays as raw JSON. */
+export function parseValue(text: string): Json {
+  const json = text.startsWith('\uFEFF') ? text.slice(1) : text;
+  if (!/[\d.]{16}|\d[eE][-+]?\d{3}/.test(json)) return JSON.parse(json);
+  return JSON.parse(json, (name, value, context?: { source?: string }) => {
+    const [exact, source] = [exactInteger(name, value, context), context?.source ?? ''];
+    return typeof exact === 'number' && digits(source) !== digits(String(exact))
+      ? JSON.rawJSON(source)
+      : exact;
   });
 }
 
-/** Writes JSON with exact integers, and refuses the values that JSON would silently lose. */
+/** Returns the significant digits of a number. */
+function digits(number: string): string {
+  return number.replace(/[eE].*|[-.]/g, '').replace(/^0+|0+$/g, '');
+}
+
+export function typeName(value: unknown): string {
+  return value === null
+    ? 'null'
+    : typeof value === 'object'
+      ? (value.constructor?.name ?? 'object')
+      : typeof value;
+}
+
+/** Whether the own fields of an object are known to be its whole content. */
+function isData(value: object): boolean {
+  let prototype = Object.getPrototypeOf(value);
+  if (prototype === Object.prototype || prototype === null || Array.isArray(value)) return true;
+  if (Object.prototype.toString.call(value) !== '[object Object]' || Symbol.iterator in value)
+    return false;
+  let isInstance = false;
+  for (; Object.getPrototypeOf(prototype) !== null; prototype = Object.getPrototypeOf(prototype)) {
+    const members = Object.values(Object.getOwnPropertyDescriptors(prototype));
+    if (members.some((member) => member.get)) return false; // it may show a private field
+    isInstance = true;
+  }
+  return !isInstance || Object.keys(value).length > 0;
+}
+
+/** Writes a value as JSON with exact integers, and accepts only what JSON is known to hold. */
 export function stringify(json: unknown): string {
-  const text = JSON.stringify(json, function (name, value) {
-    // The method toJSON has already turned an invalid Date into null.
-    if (value === null && this[name] instanceof Date) {
-      throw new TypeError('JSON cannot hold an invalid Date.');
-    }
-    if (OPAQUE.some((type) => value instanceof type)) {
-      throw new TypeError(`JSON cannot hold this ${value.constructor.name}. Convert or await it.`);
-    }
-    if (typeof value === 'number' && !Number.isFinite(value)) {
-      throw new TypeError('JSON cannot hold NaN or an infinity.');
-    }
-    return typeof value === 'bigint' ? JSON.rawJSON(value.toString()) : value;
+  if (typeof json === 'number' && Number.isFinite(json)) return String(json);
+  return JSON.stringify(json, function (name, value) {
+    const given = this[name]; // before its method toJSON
+    if (typeof value === 'bigint') return JSON.rawJSON(value.toString());
+    const isHeld =
+      typeof value === 'object'
+        ? !(given instanceof Date || ArrayBuffer.isView(given)) && (value === null || isData(value))
+        : value === undefined
+          ? name !== '' && !Array.isArray(this)
+          : typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value);
+    if (isHeld) return value;
+    throw new TypeError(
+      `JSON cannot hold this ${typeName(given)}. Convert or await it, or give it a method toJSON.`,
+    );
   });
-  if (text === undefined) throw new TypeError(`JSON cannot hold a value of type ${typeof json}.`);
-  return text;
 }
 
 export function wellFormed(text: string): string {
@@ -52,31 +90,35 @@ export function toBytes(data: string | Uint8Array): Uint8Array {
   return typeof data === 'string' ? encoder.encode(wellFormed(data)) : data;
 }
 
+/** Returns a key that later changes of the caller's array leave alone. */
+export function checkedKey(key: string | Uint8Array): string | Uint8Array {
+  if (typeof key !== 'string' && !(key instanceof Uint8Array)) {
+    throw new TypeError(`A key must be a string or a Uint8Array, not this ${typeName(key)}.`);
+  }
+  if (key.length === 0) throw new TypeError('A key must have at least one byte.');
+  return typeof key === 'string' ? wellFormed(key) : new Uint8Array(key);
+}
+
 export function toText(data: string | Uint8Array): string {
   return typeof data === 'string' ? data : decoder.decode(data);
 }
 
-function toBase64(bytes: Uint8Array): string {
-  let binary = '';
-  for (let at = 0; at < bytes.length; at += 8192) {
-    binary += String.fromCharCode(...bytes.subarray(at, at + 8192));
-  }
-  return btoa(binary);
+function asBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
 export function toUrl(key: string | Uint8Array): string {
-  if (key.length === 0) throw new TypeError('A key must have at least one byte.');
-  return toBase64(toBytes(key)).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+  return asBuffer(toBytes(key)).toString('base64url');
 }
 
 export function toMember(data: string | Uint8Array): Json {
-  return typeof data === 'string' ? wellFormed(data) : { base64: toBase64(data) };
+  return typeof data === 'string'
+    ? wellFormed(data)
+    : { base64: asBuffer(data).toString('base64') };
 }
 
 export function fromMember(member: Json): string | Uint8Array {
-  if (typeof member === 'string') return member;
-  const binary = atob(member.base64);
-  return new Uint8Array(binary.length).map((_, at) => binary.charCodeAt(at));
+  return typeof member === 'string' ? member : new Uint8Array(Buffer.from(member.base64, 'base64'));
 }
 
 export function duration(ms: number): string {

@@ -1,9 +1,13 @@
 // Waits for locks and jobs, and renews their leases. See Varve's "Locks and queues".
 
+import { hostname } from 'node:os';
 import { LeaseLostError, UnavailableError } from './errors.ts';
 import { duration, type Json } from './json.ts';
-import type { Fence } from './model.ts';
-import { Backoff, isRefusal, post, sleep, type Transport } from './transport.ts';
+import { post } from './messages.ts';
+import { type Fence, fenceJson } from './model.ts';
+import { Backoff, sleep } from './timers.ts';
+import { Transaction } from './transaction.ts';
+import { isRefusal, type Transport } from './transport.ts';
 
 const POLL_MS = 10_000;
 const HAND_BACK_MS = 5000;
@@ -21,15 +25,11 @@ export interface LockOptions {
 }
 
 /** @internal */
-export function checkedLease(ms = 15_000): number {
-  if (ms >= 1000 && ms <= 365 * 86_400_000) return ms;
-  throw new RangeError(`A lease must be between 1000 ms and 365 days, not ${ms} ms.`);
-}
+export const LEASE_MS = 15_000;
 
 /** @internal Returns the name under which others see this process. */
 export function processName(): string {
-  const os = globalThis.process?.getBuiltinModule?.('node:os');
-  return os ? `${os.hostname().slice(0, 64)} pid ${process.pid}` : 'browser';
+  return `${hostname().slice(0, 64)} pid ${process.pid}`;
 }
 
 /** @internal Gives a lock or a job to others, and never throws. Otherwise its lease expires. */
@@ -70,7 +70,7 @@ export async function awaitGrant(
       const body = { ...fields, ...identity, lease: duration(leaseMs), maxWait: duration(waitMs) };
       const more = { timeoutMs: waitMs + transport.settings.timeoutMs, signal };
       try {
-        const { json } = await transport.attempt(post(path, body, more));
+        const json = (await transport.attempt(post(path, body, more))).json();
         [backoff, wasRefused] = [new Backoff(), false];
         if (json.acquired || json.jobs?.length) {
           const start = sent + json.waitedMs;
@@ -168,14 +168,15 @@ export class Lock implements AsyncDisposable {
   /** @internal */
   static async acquire(transport: Transport, name: string, options: LockOptions): Promise<Lock> {
     const fields = { lock: name, owner: processName() };
-    const leaseMs = checkedLease(options.leaseMs);
+    Transaction.requireReleased(name);
+    const leaseMs = options.leaseMs ?? LEASE_MS;
     const wait = { ...options, leaseMs };
     const [grant, start] = await awaitGrant(transport, '/v1/locks/acquire', fields, wait);
     const fence = { lock: name, token: BigInt(grant.token) };
     return new Lock(
       transport,
       fence,
-      new Lease(transport, '/v1/locks/renew', fence, leaseMs, start),
+      new Lease(transport, '/v1/locks/renew', fenceJson(fence), leaseMs, start),
     );
   }
 
@@ -192,8 +193,11 @@ export class Lock implements AsyncDisposable {
   /** Releases the lock, and returns whether it was still held. Never throws. */
   async release(): Promise<boolean> {
     const wasHeld = this.isHeld;
-    this.#lease.end();
-    await handBack(this.#transport, '/v1/locks/release', this.fence);
+    const release = () => {
+      this.#lease.end();
+      return handBack(this.#transport, '/v1/locks/release', fenceJson(this.fence));
+    };
+    if (!Transaction.releaseAfterCommit(this.fence, release)) await release();
     return wasHeld;
   }
 

@@ -1,8 +1,11 @@
+import { isUtf8 } from 'node:buffer';
+import { checkOptions, checkValue, RANGE } from './checks.ts';
 import {
+  checkedKey,
   duration,
   fromMember,
   type Json,
-  parse,
+  parseValue,
   stringify,
   toBytes,
   toMember,
@@ -17,7 +20,7 @@ export type Key = string | Uint8Array;
 /** A value. A string is stored as text, bytes as they are, and anything else as JSON. */
 export type Value = string | Uint8Array | number | bigint | boolean | object | null;
 
-/** A past state of the store: a revision, a time, or the name of a tag. */
+/** A past state of the store: a revision, a time (also as ISO text), or the name of a tag. */
 export type State = number | Date | string;
 
 /** The keys that have `prefix`, from `start` up to, but without, `end`. */
@@ -33,11 +36,19 @@ export interface Fence {
   token: bigint;
 }
 
-/** The result of `get` is an entry, that of `add` is the sum, and that of `enqueue` is an id. */
+/** The operations of a bulk load. */
+export type Write = { put: Key; value: Value; ttlMs?: number } | { delete: Key };
+
+/**
+ * The result of `get` is an entry, that of `add` is the sum, and that of `enqueue` is an id. `append`
+ * writes a new key with a prefix, which is its result; such keys sort by their commits. To prevent
+ * accidents, the range of `deleteRange` needs a bound, and no bound may be empty.
+ */
 export type Operation =
+  | Write
   | { get: Key }
-  | { put: Key; value: Value; ttlMs?: number }
-  | { delete: Key }
+  | { append: Key; value: Value; ttlMs?: number }
+  | { deleteRange: Range }
   | { add: Key; delta: number | bigint }
   | { enqueue: string; value: Value; delayMs?: number };
 
@@ -48,7 +59,7 @@ export type Condition = { exists: Key } | { absent: Key } | { unchanged: Entry }
 export interface Outcome {
   succeeded: boolean;
   revision: number;
-  results: (Entry | bigint | string | undefined)[];
+  results: (Entry | bigint | Key | undefined)[];
 }
 
 interface CommitInfo {
@@ -75,6 +86,22 @@ export interface Commit extends CommitInfo {
   changes: Change[];
   /** To resume after this commit, even in another process, pass this text to a new watch. */
   position: string;
+  /** A snapshot deletes the whole range of its watch, and then has all entries as its changes. */
+  isSnapshot?: boolean;
+}
+
+/** The number of operations of a bulk load, and the revisions of its first and last commit. */
+export interface Loaded {
+  operations: number;
+  firstRevision: number;
+  revision: number;
+}
+
+/** A name for a state of a prefix, which keeps that state readable. */
+export interface Tag {
+  name: string;
+  prefix: Key;
+  revision: number;
 }
 
 /** A key that differs between two states. A side is missing if the key is absent there. */
@@ -92,14 +119,16 @@ export interface Reverted {
   removed: number;
 }
 
+const BINARY = 'application/octet-stream';
+
 class Content {
   readonly #data: string | Uint8Array;
-  readonly contentType: string | undefined;
+  readonly contentType: string;
 
   /** @internal */
   constructor(member: Json) {
-    this.#data = fromMember(member.value);
-    this.contentType = member.contentType;
+    this.#data = member.bytes ?? fromMember(member.value);
+    this.contentType = member.contentType ?? BINARY;
   }
 
   /** Returns the value. */
@@ -112,9 +141,12 @@ class Content {
     return toText(this.#data);
   }
 
-  /** Parses the value as JSON. An integer that a `number` would round becomes a `bigint`. */
+  /**
+   * Parses the value as JSON. An integer that a `number` would round becomes a `bigint`, and any
+   * other such number becomes an object of `JSON.rawJSON`, which is written back unchanged.
+   */
   json<T = unknown>(): T {
-    return parse(this.text());
+    return parseValue(this.text());
   }
 }
 
@@ -128,10 +160,25 @@ export class Entry extends Content {
   /** @internal */
   constructor(member: Json) {
     super(member);
-    this.key = keyOf(member.key);
+    this.key = member.key instanceof Uint8Array ? member.key : keyOf(member.key);
     this.revision = member.revision;
     this.expiresAt = member.expiresAt && new Date(member.expiresAt);
   }
+}
+
+/** @internal Returns the entry in the reply to `GET /v1/kv`. A proxy may have added to its tag. */
+export function rawEntry(key: Key, headers: Json, body: Uint8Array): Entry {
+  return new Entry({
+    key: typeof key === 'string' ? key : asKey(key),
+    bytes: new Uint8Array(body), // or it would keep all responses of its message in memory
+    contentType: headers['content-type'],
+    revision: Number(/-(\d+)/.exec(headers.etag)?.[1]),
+    expiresAt: headers['varve-expires'],
+  });
+}
+
+function asKey(bytes: Uint8Array): Key {
+  return isUtf8(bytes) ? toText(bytes) : bytes;
 }
 
 /** One delivery of a job. */
@@ -157,45 +204,106 @@ export const keyOf: (member: Json) => Key = fromMember;
 /** @internal Returns the content of a value, and its content type. */
 export function encode(value: Value): [string | Uint8Array, string] {
   if (typeof value === 'string') return [wellFormed(value), 'text/plain;charset=UTF-8'];
-  if (value instanceof Uint8Array) return [value, 'application/octet-stream'];
-  if (ArrayBuffer.isView(value)) {
-    throw new TypeError('A value must be a string, a Uint8Array, or something that JSON can hold.');
-  }
+  if (value instanceof Uint8Array) return [value, BINARY];
   return [stringify(value), 'application/json'];
 }
 
 /** @internal */
 export function operationJson(operation: Operation): Json {
-  if ('get' in operation) return { get: { key: toMember(operation.get) } };
-  if ('delete' in operation) return { delete: { key: toMember(operation.delete) } };
-  if ('add' in operation) {
-    if (typeof operation.delta === 'number' && !Number.isSafeInteger(operation.delta)) {
-      throw new RangeError('A delta must be a safe integer, or a bigint.');
-    }
-    return { add: { key: toMember(operation.add), delta: operation.delta } };
-  }
-  const [content, contentType] = encode(operation.value);
-  const value = { value: toMember(content), contentType };
   if ('put' in operation) {
-    const ttl = operation.ttlMs === undefined ? undefined : duration(operation.ttlMs);
-    return { put: { key: toMember(operation.put), ...value, ttl } };
+    checkOptions(operation, 'put', 'value', 'ttlMs');
+    return { put: putJson(keyJson(operation.put), operation) };
   }
+  if ('get' in operation) {
+    checkOptions(operation, 'get');
+    return { get: { key: keyJson(operation.get) } };
+  }
+  if ('delete' in operation) {
+    checkOptions(operation, 'delete');
+    return { delete: { key: keyJson(operation.delete) } };
+  }
+  if ('add' in operation) {
+    checkOptions(operation, 'add', 'delta');
+    checkValue('delta', operation.delta);
+    return { add: { key: keyJson(operation.add), delta: JSON.rawJSON(String(operation.delta)) } };
+  }
+  if ('append' in operation) {
+    checkOptions(operation, 'append', 'value', 'ttlMs');
+    return { put: putJson({ prefix: keyJson(operation.append), revision: true }, operation) };
+  }
+  if ('deleteRange' in operation) {
+    checkOptions(operation, 'deleteRange');
+    checkOptions(operation.deleteRange, ...RANGE);
+    const bounds = Object.values(operation.deleteRange);
+    if (bounds.length === 0 || !bounds.every((bound) => bound?.length > 0)) {
+      throw new TypeError('A range to delete needs a prefix, a start or an end, and none empty.');
+    }
+    return { deleteRange: new Bounds(operation.deleteRange).json() };
+  }
+  checkOptions(operation, 'enqueue', 'value', 'delayMs');
+  const [content, contentType] = encode(operation.value);
   const delay = operation.delayMs ? duration(operation.delayMs) : undefined;
-  return { enqueue: { queue: operation.enqueue, ...value, delay } };
+  return { enqueue: { queue: operation.enqueue, value: toMember(content), contentType, delay } };
+}
+
+function keyJson(key: Key): Json {
+  return toMember(checkedKey(key));
+}
+
+function putJson(key: Json, { value, ttlMs }: { value: Value; ttlMs?: number }): Json {
+  const [content, contentType] = encode(value);
+  return { key, value: toMember(content), contentType, ttl: ttlMs && duration(ttlMs) };
 }
 
 /** @internal */
 export function conditionJson(condition: Condition): Json {
-  if ('exists' in condition) return { key: toMember(condition.exists), exists: true };
-  if ('absent' in condition) return { key: toMember(condition.absent), exists: false };
-  if ('lock' in condition) return { fence: { lock: condition.lock, token: condition.token } };
-  return { key: toMember(condition.unchanged.key), revision: { eq: condition.unchanged.revision } };
+  if ('exists' in condition) {
+    checkOptions(condition, 'exists');
+    return { key: keyJson(condition.exists), exists: true };
+  }
+  if ('absent' in condition) {
+    checkOptions(condition, 'absent');
+    return { key: keyJson(condition.absent), exists: false };
+  }
+  if ('lock' in condition) {
+    checkOptions(condition, 'lock', 'token');
+    return { fence: fenceJson(condition) };
+  }
+  checkOptions(condition, 'unchanged');
+  const { key, revision } = condition.unchanged;
+  checkValue('after', revision);
+  return { key: keyJson(key), revision: { eq: revision } };
 }
 
 /** @internal */
-export function resultOf({ get, add, enqueue }: Json): Outcome['results'][number] {
+export function fenceJson({ lock, token }: Fence): Json {
+  return { lock, token: JSON.rawJSON(String(token)) };
+}
+
+/** @internal */
+export function resultOf({ get, put, add, enqueue }: Json): Outcome['results'][number] {
   if (get?.entry) return new Entry(get.entry);
+  if (put?.key) return keyOf(put.key);
   return add ? BigInt(add.text) : enqueue?.id;
+}
+
+/** @internal */
+export function tagOf({ name, prefix = '', revision }: Json): Tag {
+  return { name, prefix: keyOf(prefix), revision };
+}
+
+/** @internal */
+export function snapshotOf(
+  bounds: Bounds,
+  members: Json[],
+  revision: number,
+  position: string,
+): Commit {
+  const changes = members
+    .map((member) => new Entry(member))
+    .map((entry) => ({ key: entry.key, entry }));
+  const deletedRanges = [bounds.json(asKey)];
+  return { revision, time: new Date(), deletedRanges, changes, position, isSnapshot: true };
 }
 
 /** @internal */
@@ -242,7 +350,10 @@ export function stateText(state: State): string {
 
 /** @internal */
 export function stateMember(state: State | undefined, tagName = 'revision'): Json {
-  if (state instanceof Date) return { at: stateText(state) };
+  if (state === undefined) return {};
+  checkValue('at', state);
+  // The name of a tag begins with a letter.
+  if (state instanceof Date || /^\d{4}-/.test(String(state))) return { at: stateText(state) };
   return { [typeof state === 'string' ? tagName : 'revision']: state };
 }
 
@@ -257,9 +368,6 @@ export class Bounds {
   readonly #end: Uint8Array;
 
   constructor(range: Range) {
-    if (typeof range !== 'object' || range instanceof Uint8Array) {
-      throw new TypeError("A range is an object, such as { prefix: 'users/' }.");
-    }
     const prefix = toBytes(range.prefix ?? '');
     const start = toBytes(range.start ?? '');
     const end = toBytes(range.end ?? '');
@@ -273,7 +381,9 @@ export class Bounds {
     return this.#end.length > 0 && compare(this.#end, this.#start) <= 0;
   }
 
-  after(key: Key): Bounds {
+  /** Returns what a scan has left after `key`. */
+  after(key: Key, reverse?: boolean): Bounds {
+    if (reverse) return new Bounds({ start: this.#start, end: key });
     return new Bounds({ start: Uint8Array.of(...toBytes(key), 0), end: this.#end });
   }
 

@@ -1,5 +1,8 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { checkOptions, finished, RANGE } from './checks.ts';
 import { ConflictError, UnavailableError, VarveError } from './errors.ts';
 import { duration, type Json, toUrl } from './json.ts';
+import { post, type Request, withMessage } from './messages.ts';
 import {
   Bounds,
   conditionJson,
@@ -11,15 +14,14 @@ import {
   type Range,
   type Value,
 } from './model.ts';
-import { Backoff, post, type Transport, withMessage } from './transport.ts';
+import { Backoff } from './timers.ts';
+import type { Transport } from './transport.ts';
 
 const CONFLICT_MS = 60_000;
 const PAGE_ENTRIES = 1000;
 const ENDED = /^(TRANSACTION_(EXPIRED|FINISHED|NOT_FOUND)|WRONG_STEP)$/;
 
-// A browser has no such context, and so cannot notice a write inside the function of a transaction.
-const hooks = globalThis.process?.getBuiltinModule?.('node:async_hooks');
-const current = hooks && new hooks.AsyncLocalStorage<Transaction[]>();
+const current = new AsyncLocalStorage<Transaction[]>();
 
 /** @internal */
 export interface TransactOptions {
@@ -37,9 +39,11 @@ export class Transaction {
   readonly #transport: Transport;
   readonly #options: TransactOptions;
   readonly #turn: Key | undefined;
-  #path = '';
+  #id = '';
   #steps = 0;
   #buffer: Json[] = [];
+  readonly #fences: Fence[] = [];
+  readonly #releases = new Map<string, () => Promise<void>>();
   #runningReads = 0;
   #hasWrites = false;
   #isOpen = true;
@@ -59,19 +63,45 @@ export class Transaction {
     return entry ? new Entry(entry) : undefined;
   }
 
-  /** Yields the entries of a range in the order of their keys. */
-  async *scan(range: Range = {}): AsyncGenerator<Entry> {
-    for (let bounds = new Bounds(range); !bounds.isEmpty;) {
-      const { scan } = await this.#read({ scan: { ...bounds.json(), limit: PAGE_ENTRIES } });
+  /** Yields entries as `Client.scan` does, but none that this transaction has appended. */
+  async *scan(options: Range & { reverse?: boolean; limit?: number } = {}): AsyncGenerator<Entry> {
+    checkOptions(options, ...RANGE, 'reverse', 'limit');
+    const { reverse } = options;
+    for (
+      let [bounds, left] = [new Bounds(options), options.limit ?? Infinity];
+      left > 0 && !bounds.isEmpty;
+    ) {
+      const limit = Math.min(left, PAGE_ENTRIES);
+      const { scan } = await this.#read({ scan: { ...bounds.json(), limit, reverse } });
       for (const member of scan.entries) yield new Entry(member);
       if (!scan.more) return;
-      bounds = bounds.after(keyOf(scan.entries.at(-1).key));
+      left -= scan.entries.length;
+      bounds = bounds.after(keyOf(scan.entries.at(-1).key), reverse);
     }
+  }
+
+  /** Returns the number of keys in a range. */
+  async count(range: Range = {}): Promise<number> {
+    checkOptions(range, ...RANGE);
+    const bounds = new Bounds(range);
+    return bounds.isEmpty ? 0 : (await this.#read({ count: bounds.json() })).count.keys;
   }
 
   /** Writes a key. Without `ttlMs`, the key does not expire. */
   put(key: Key, value: Value, options: { ttlMs?: number } = {}): void {
+    checkOptions(options, 'ttlMs');
     this.write(operationJson({ put: key, value, ttlMs: options.ttlMs }));
+  }
+
+  /** Writes a new key with a prefix. The key has no name before the commit. */
+  append(prefix: Key, value: Value, options: { ttlMs?: number } = {}): void {
+    checkOptions(options, 'ttlMs');
+    this.write(operationJson({ append: prefix, value, ttlMs: options.ttlMs }));
+  }
+
+  /** Deletes a range. To prevent accidents, it needs a bound, and no bound may be empty. */
+  deleteRange(range: Range): void {
+    this.write(operationJson({ deleteRange: range }));
   }
 
   /** Deletes a key, if the key exists. */
@@ -86,12 +116,18 @@ export class Transaction {
 
   /** Adds a job to a queue, if the transaction commits. */
   enqueue(queue: string, value: Value, options: { delayMs?: number } = {}): void {
+    checkOptions(options, 'delayMs');
     this.write(operationJson({ enqueue: queue, value, delayMs: options.delayMs }));
   }
 
-  /** Lets the transaction commit only while a lock is held. Pass `Lock.fence`. */
+  /**
+   * Lets the transaction commit only while a lock is held. Pass `Lock.fence`. If the lock is released
+   * inside this transaction, that happens after the commit.
+   */
   require(fence: Fence): void {
+    checkOptions(fence, 'lock', 'token');
     this.write(conditionJson(fence));
+    this.#fences.push(fence);
   }
 
   /** @internal */
@@ -126,18 +162,25 @@ export class Transaction {
   async #send(operations: Json[]): Promise<Json> {
     if (this.#failure) throw this.#failure;
     const { signal, timeoutMs } = this.#options;
-    if (this.#path) {
+    if (this.#id) {
       const headers = operations.length > 1 ? { 'Varve-Step': String(++this.#steps) } : undefined;
-      const request = post(`${this.#path}/operations`, { operations }, { headers, signal });
-      return (await this.#transport.attempt(request)).json;
+      const request = this.#post('operations', { operations }, { headers, signal });
+      return (await this.#transport.attempt(request)).json();
     }
-    const body = { operations, numbered: true, timeout: timeoutMs && duration(timeoutMs) };
+    const body = {
+      operations,
+      numbered: true,
+      timeout: timeoutMs === undefined ? undefined : duration(timeoutMs),
+    };
     const headers = this.#turn ? { 'Turn-Key': toUrl(this.#turn), 'Turn-Wait': 'PT2S' } : undefined;
-    const { json } = await this.#transport.send(
-      post('/v1/transactions', body, { headers, signal }),
-    );
-    this.#path = `/v1/transactions/${json.id}`;
+    const request = post('/v1/transactions', body, { headers, signal });
+    const json = (await this.#transport.send(request)).json();
+    this.#id = json.id;
     return json;
+  }
+
+  #post(verb: string, body: Json, more: Partial<Request>): Request {
+    return post(`/v1/transactions/{id}/${verb}`, body, { ...more, subject: this.#id });
   }
 
   async #commit(): Promise<void> {
@@ -149,8 +192,8 @@ export class Transaction {
     if (!this.#hasWrites) return; // reads of one snapshot are serializable as they are
     const { signal, message } = this.#options;
     const headers = { 'Varve-Step': String(this.#steps + 1) };
-    const request = this.#path
-      ? post(`${this.#path}/commit`, { operations: this.#buffer }, { headers, signal })
+    const request = this.#id
+      ? this.#post('commit', { operations: this.#buffer }, { headers, signal })
       : post('/v1/txn', { success: this.#buffer }, { signal });
     try {
       await this.#transport.write(withMessage(request, message));
@@ -161,33 +204,49 @@ export class Transaction {
         throw error;
       }
     }
-    this.#path = '';
+    this.#id = '';
   }
 
   async #end(): Promise<void> {
     this.#isOpen = false;
     await this.#lastRequest;
-    if (this.#path && !(this.#failure instanceof ConflictError)) {
-      const rollback = post(`${this.#path}/rollback`, {}, { timeoutMs: 2000 });
+    if (this.#id && !(this.#failure instanceof ConflictError)) {
+      const rollback = this.#post('rollback', {}, { timeoutMs: 2000 });
       await this.#transport.attempt(rollback).catch(() => {}); // it also expires by itself
     }
+    for (const release of this.#releases.values()) await release();
   }
 
   #mayRunAgain(): boolean {
     const failure = this.#failure;
     const hasEnded = failure instanceof VarveError && failure.name === 'VarveError';
     return (
-      this.#path !== '' &&
+      this.#id !== '' &&
       (failure instanceof UnavailableError || (hasEnded && ENDED.test(failure.code)))
     );
   }
 
   /** @internal */
   static requireNone(transport: Transport): void {
-    if (current?.getStore()?.some((outer) => outer.#isOpen && outer.#transport === transport)) {
+    if (current.getStore()?.some((outer) => outer.#isOpen && outer.#transport === transport)) {
       throw new Error(
         'This write would commit inside the function of a transaction, and again with each retry of that function. Write through the transaction that the function receives.',
       );
+    }
+  }
+
+  /** @internal Leaves the release of a lock to the open transaction that requires its fence, if any. */
+  static releaseAfterCommit({ lock, token }: Fence, release: () => Promise<void>): boolean {
+    const isSame = (fence: Fence) => fence.lock === lock && fence.token === token;
+    const holder = current.getStore()?.find((outer) => outer.#isOpen && outer.#fences.some(isSame));
+    if (holder) holder.#releases.set(lock, release);
+    return holder !== undefined;
+  }
+
+  /** @internal */
+  static requireReleased(lock: string): void {
+    if (current.getStore()?.some((outer) => outer.#isOpen && outer.#releases.has(lock))) {
+      throw new Error(`This transaction still holds lock ${lock}, because it requires it.`);
     }
   }
 
@@ -202,9 +261,9 @@ export class Transaction {
     for (let turn: Key | undefined; ;) {
       options.signal?.throwIfAborted();
       const transaction: Transaction = new Transaction(transport, options, turn);
-      const open = [...(current?.getStore() ?? []).filter((outer) => outer.#isOpen), transaction];
+      const open = [...(current.getStore() ?? []).filter((outer) => outer.#isOpen), transaction];
       try {
-        const result = await (current ? current.run(open, work, transaction) : work(transaction));
+        const result = finished(await current.run(open, work, transaction));
         await transaction.#commit();
         await transaction.#end();
         return result;
@@ -219,6 +278,7 @@ export class Transaction {
           if (!transaction.#mayRunAgain() || !(await backoff.pause(failure, options.signal))) {
             throw error;
           }
+          transport.settings.warn('The function of a transaction runs again.', failure);
         }
       }
     }

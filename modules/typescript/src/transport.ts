@@ -1,37 +1,24 @@
 // Sends requests to the nodes, and retries them. See Varve's "Protocol of client libraries".
 
+import { Connections } from './connections.ts';
 import {
-  errorOf,
   UnauthenticatedError,
   UnavailableError,
   UnknownOutcomeError,
   unavailable,
   VarveError,
 } from './errors.ts';
-import { duration, type Json, parse, stringify } from './json.ts';
+import { duration, type Json } from './json.ts';
+import { post, type Reply, type Request } from './messages.ts';
+import { Backoff } from './timers.ts';
 
 /** An aborted call leaves a node that has answered no call for this long. */
 const SILENT_MS = 1000;
 
-export interface Request {
-  method: string;
-  target: string;
-  body?: string | Uint8Array;
-  headers?: Record<string, string>;
-  timeoutMs?: number;
-  signal?: AbortSignal;
-  isStream?: boolean;
-}
-
-export interface Reply {
-  json: Json;
-  response: Response;
-}
-
 export interface Settings {
   urls: string[];
   token?: () => string | Promise<string>;
-  fetch: typeof fetch;
+  fetch?: typeof fetch;
   timeoutMs: number;
   retryForMs: number;
   warn: (message: string, error?: unknown) => void;
@@ -40,60 +27,6 @@ export interface Settings {
 /** The refusals that only the write itself can cause. Each proves that no attempt was applied. */
 const VERDICT =
   /^(PRECONDITION_FAILED|NOT_A_NUMBER|NUMBER_OUT_OF_RANGE|(JOB|LOCK)_LOST|WRONG_STEP|TRANSACTION_(CONFLICT|EXPIRED|FINISHED|NOT_FOUND))$/;
-const NOT_CONNECTED = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT)$/;
-const UNTRUSTED = /CERT|UNABLE_TO_VERIFY/;
-
-export function get(path: string, query: Json = {}, signal?: AbortSignal): Request {
-  const given = Object.entries<string>(query).filter(([, value]) => value !== undefined);
-  const target = given.length > 0 ? `${path}?${new URLSearchParams(given)}` : path;
-  return { method: 'GET', target, signal };
-}
-
-export function post(target: string, json: Json, more: Partial<Request> = {}): Request {
-  const headers = { 'Content-Type': 'application/json', ...more.headers };
-  return { method: 'POST', target, body: stringify(json), ...more, headers };
-}
-
-export function withMessage(request: Request, message: string | undefined): Request {
-  if (!message) return request;
-  return {
-    ...request,
-    headers: { ...request.headers, 'Varve-Message': encodeURIComponent(message) },
-  };
-}
-
-/** Resolves after `ms`, or as soon as `signal` is aborted. */
-export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const wake = () => {
-      clearTimeout(timer);
-      signal?.removeEventListener('abort', wake);
-      resolve();
-    };
-    const timer = setTimeout(wake, signal?.aborted ? 0 : Math.min(Math.max(ms, 0), 2 ** 31 - 1));
-    signal?.addEventListener('abort', wake);
-  });
-}
-
-/** Pauses that double from 50 ms to 2 s, for up to `totalMs` in all. */
-export class Backoff {
-  readonly #deadline: number;
-  #pauseMs = 25;
-
-  constructor(totalMs = Infinity) {
-    this.#deadline = performance.now() + totalMs;
-  }
-
-  /** Waits until the next attempt is due. Returns false at once if the time is used up. */
-  async pause(error: unknown, signal?: AbortSignal): Promise<boolean> {
-    this.#pauseMs = Math.min(2 * this.#pauseMs, 2000);
-    const askedMs = error instanceof UnavailableError ? error.retryAfterMs : 0;
-    const ms = Math.max(this.#pauseMs * (1 - Math.random() / 2), askedMs);
-    if (performance.now() + ms >= this.#deadline) return false;
-    await sleep(ms, signal);
-    return true;
-  }
-}
 
 interface ClientId {
   text: string;
@@ -107,7 +40,7 @@ class Call {
   readonly id: string;
   mayHaveRun = false;
   /** The credentials of the first attempt. */
-  credentials?: Record<string, string>;
+  authorization?: string;
   readonly #client: ClientId;
   readonly #slot: [number, number];
   #wasSent = false;
@@ -146,7 +79,7 @@ class Call {
 export class Transport {
   readonly settings: Settings;
   readonly #closing = new AbortController();
-  readonly #running = new Set<AbortController>();
+  readonly #connections: Connections;
   readonly #givenUp: Call[] = [];
   #node = 0;
   #unansweredSince = Infinity;
@@ -156,6 +89,8 @@ export class Transport {
 
   constructor(settings: Settings) {
     this.settings = settings;
+    const authorize = () => (settings.token ? bearer(settings.token) : '');
+    this.#connections = new Connections(settings.urls, settings.fetch, authorize);
   }
 
   /** Returns a signal that is aborted with `signal`, or when the client is closed. */
@@ -165,35 +100,43 @@ export class Transport {
 
   close(): void {
     this.#closing.abort(new VarveError({ code: 'CLOSED', detail: 'The client is closed.' }));
-    for (const request of this.#running) request.abort();
+    this.#connections.close();
   }
 
   /** Makes later requests go to another node than `node`. */
   avoid(node = this.#node): void {
     if (node !== this.#node) return;
+    this.#connections.retire(this.#url);
     this.#node = (node + 1) % this.settings.urls.length;
     this.#unansweredSince = Infinity;
   }
 
-  /** Sends a request once, and returns a successful response. */
-  async attempt(request: Request): Promise<Reply> {
-    const { token, timeoutMs } = this.settings;
-    const needsToken = token && !request.headers?.Authorization;
-    const headers = needsToken ? { ...request.headers, ...(await bearer(token)) } : request.headers;
+  get #url(): string {
+    return this.settings.urls[this.#node] ?? '';
+  }
+
+  /** Has a wait for more of a stream aborted if its node is silent. */
+  waiting({ stream, headers }: Reply, abort: () => void): Disposable {
+    return this.#connections.waiting(stream?.url ?? '', headers['varve-node'], abort);
+  }
+
+  /** Sends a request once, and returns a successful reply. */
+  async attempt(request: Request, given?: string): Promise<Reply> {
+    const { token } = this.settings;
+    const authorization = given ?? (token ? await bearer(token) : '');
     this.#closing.signal.throwIfAborted();
     request.signal?.throwIfAborted();
     const node = this.#node;
-    const isPrompt = request.timeoutMs === undefined; // others wait for a lock, a job or a change
-    if (isPrompt) this.#unansweredSince = Math.min(this.#unansweredSince, performance.now());
-    const control = new AbortController();
-    const abort = () => control.abort();
+    const isPrompt = request.timeoutMs === undefined;
+    if (isPrompt && this.#unansweredSince === Infinity) this.#unansweredSince = performance.now();
     const megabytes = (request.body?.length ?? 0) >> 20; // each adds a second
-    const timer = setTimeout(abort, request.timeoutMs ?? timeoutMs + 1000 * megabytes);
-    request.signal?.addEventListener('abort', abort);
-    this.#running.add(control);
+    const timeoutMs = request.timeoutMs ?? this.settings.timeoutMs + 1000 * megabytes;
     try {
-      return await this.#exchange(node, request, headers, control.signal);
+      const reply = await this.#connections.send(this.#url, request, authorization, timeoutMs);
+      this.#unansweredSince = Infinity;
+      return reply;
     } catch (error) {
+      if (error instanceof VarveError && error.status > 0) this.#unansweredSince = Infinity;
       // An application whose deadline is shorter than ours would never leave a silent node.
       const isSilent = isPrompt && performance.now() - this.#unansweredSince >= SILENT_MS;
       if (request.signal?.aborted && isSilent) this.avoid(node);
@@ -202,37 +145,16 @@ export class Transport {
         this.avoid(node);
       }
       throw error;
-    } finally {
-      clearTimeout(timer);
-      request.signal?.removeEventListener('abort', abort);
-      this.#running.delete(control);
     }
   }
 
-  async #exchange(node: number, request: Request, headers: Json, signal: AbortSignal) {
-    const { urls, fetch } = this.settings;
-    const init = { method: request.method, body: request.body, headers, signal };
-    let response: Response;
-    let json: Json;
-    try {
-      response = await fetch(urls[node] + request.target, { ...init, redirect: 'manual' });
-      this.#unansweredSince = Infinity;
-      const isOfVarve = response.ok && response.headers.has('Varve-Store-Id');
-      if (isOfVarve && request.isStream) return { json, response };
-      const text = await response.text();
-      if (isOfVarve) return { json: text && parse(text), response };
-      const isProblem = response.headers.get('Content-Type')?.includes('problem+json');
-      json = isProblem ? parse(text) : {};
-    } catch (cause) {
-      const code = String((cause as Json).cause?.code);
-      const name = UNTRUSTED.test(code) ? 'TLS_FAILED' : 'NO_RESPONSE';
-      const mayHaveRun = name === 'NO_RESPONSE' && !NOT_CONNECTED.test(code);
-      throw unavailable(name, `${urls[node]} has not responded.`, mayHaveRun, cause);
-    }
-    const detail = `The response with status ${response.status} is not from Varve. Check the URL, and any proxy between the client and the server.`;
-    const status = response.ok ? 502 : response.status;
-    const problem = { code: 'UNEXPECTED_RESPONSE', detail, ...json, status };
-    throw errorOf(problem, response.headers.get('Retry-After'));
+  /** Sends a write that takes no call id. Repeats it only if it has certainly not run. */
+  sendOnce(request: Request): Promise<Reply> {
+    const attempt = () =>
+      this.attempt(request).catch((error) => {
+        throw error instanceof UnavailableError && error.mayHaveRun ? unknownOutcome(error) : error;
+      });
+    return this.#retry(attempt, request.signal);
   }
 
   /** Sends a request that is safe to repeat. */
@@ -262,14 +184,15 @@ export class Transport {
     let call: Call | undefined;
     const attempt = async (): Promise<Json> => {
       request.signal?.throwIfAborted();
-      call ??= await this.#beginCall(request.signal);
+      const isReady = this.#givenUp.length === 0 && performance.now() < this.#clientId.replaceAt;
+      call ??= isReady ? new Call(this.#clientId) : await this.#beginCall(request.signal);
       const started = performance.now();
       try {
         const { token } = this.settings;
-        const credentials = token && (await bearer(token));
-        call.credentials ??= credentials;
-        const headers = { ...request.headers, ...credentials, 'Varve-Call-Id': call.id };
-        return (await this.attempt({ ...request, headers })).json;
+        const authorization = token ? await bearer(token) : '';
+        call.authorization ??= authorization;
+        request.headers['Varve-Call-Id'] = call.id;
+        return (await this.attempt(request, authorization)).json();
       } catch (error) {
         if (
           !(error instanceof VarveError) ||
@@ -290,9 +213,7 @@ export class Transport {
       // After an abort, the request may be on its way.
       if (call && (call.mayHaveRun || !(error instanceof VarveError))) this.#givenUp.push(call);
       else call?.release();
-      if (!(call?.mayHaveRun && error instanceof VarveError)) throw error;
-      const detail = `The write may or may not have been applied. ${error.problem.detail}`;
-      throw new UnknownOutcomeError({ ...error.problem, detail }, { cause: error });
+      throw call?.mayHaveRun && error instanceof VarveError ? unknownOutcome(error) : error;
     }
   }
 
@@ -311,7 +232,7 @@ export class Transport {
     const { retryForMs, timeoutMs } = this.settings;
     const ttl = duration(Math.min(Math.max(600_000, 3 * (retryForMs + timeoutMs)), 86_400_000));
     const asked = performance.now();
-    const { json } = await this.attempt(post('/v1/clients', { ttl }));
+    const json = (await this.attempt(post('/v1/clients', { ttl }))).json();
     const replaceAt = asked + json.ttlMs / 2;
     this.#clientId = { text: json.id, replaceAt, free: [], slots: 0 };
   }
@@ -329,18 +250,23 @@ export class Transport {
   /** Only the caller of a write can fence it, so the token of the write is tried first. */
   async #sendFence(call: Call): Promise<void> {
     try {
-      const headers = { ...call.credentials, 'Varve-Call-Id': call.id };
-      await this.attempt(post('/v1/txn', {}, { headers }));
+      const headers = { 'Varve-Call-Id': call.id };
+      await this.attempt(post('/v1/txn', {}, { headers }), call.authorization);
     } catch (error) {
       if (!(error instanceof VarveError)) throw error;
-      if (call.credentials && (error.status === 401 || error.code === 'CLIENT_EXPIRED')) {
-        call.credentials = undefined;
+      if (call.authorization && (error.status === 401 || error.code === 'CLIENT_EXPIRED')) {
+        call.authorization = undefined;
         return this.#sendFence(call);
       }
       if (![403, 410].includes(error.status)) throw error;
     }
     this.#givenUp.shift();
   }
+}
+
+function unknownOutcome(cause: VarveError): UnknownOutcomeError {
+  const detail = `The write may or may not have been applied. ${cause.problem.detail}`;
+  return new UnknownOutcomeError({ ...cause.problem, detail }, { cause });
 }
 
 export function isRefusal(error: unknown): boolean {
@@ -360,7 +286,7 @@ function abortable(shared: Promise<void>, signal?: AbortSignal): Promise<void> {
   });
 }
 
-async function bearer(source: () => string | Promise<string>): Promise<Record<string, string>> {
+async function bearer(source: () => string | Promise<string>): Promise<string> {
   let token: string;
   try {
     token = (await source()).trim();
@@ -369,5 +295,5 @@ async function bearer(source: () => string | Promise<string>): Promise<Record<st
   }
   // The error of fetch would quote the token.
   if (!/^[!-~]+$/.test(token)) throw unavailable('NO_TOKEN', 'The token is empty or malformed.');
-  return { Authorization: `Bearer ${token}` };
+  return `Bearer ${token}`;
 }

@@ -1,7 +1,9 @@
 import { errorOf, UnavailableError, unavailable } from './errors.ts';
 import { duration, type Json, parse } from './json.ts';
-import { type Bounds, type Commit, commitOf } from './model.ts';
-import { Backoff, get, type Transport } from './transport.ts';
+import { get, type Reply } from './messages.ts';
+import { type Bounds, type Commit, commitOf, snapshotOf } from './model.ts';
+import { Backoff } from './timers.ts';
+import type { Transport } from './transport.ts';
 
 const PROGRESS_MS = 2000;
 
@@ -18,7 +20,9 @@ export class Watch implements AsyncIterable<Commit>, Disposable {
   readonly #commits = this.#follow();
   #position: number | string | undefined;
   #store = '';
-  #reader?: ReadableStreamDefaultReader<Uint8Array>;
+  #hasSnapshot = false;
+  #hasEnded = false;
+  #reply?: Reply;
 
   private constructor(transport: Transport, bounds: Bounds, signal?: AbortSignal) {
     this.#transport = transport;
@@ -31,11 +35,14 @@ export class Watch implements AsyncIterable<Commit>, Disposable {
   static async open(
     transport: Transport,
     bounds: Bounds,
-    after?: number | string,
-    signal?: AbortSignal,
+    {
+      after,
+      snapshot = false,
+      signal,
+    }: { after?: number | string; snapshot?: boolean; signal?: AbortSignal },
   ): Promise<Watch> {
     const watch = new Watch(transport, bounds, signal);
-    watch.#position = after;
+    [watch.#position, watch.#hasSnapshot] = [after, snapshot];
     try {
       await watch.#connect();
       return watch;
@@ -46,6 +53,7 @@ export class Watch implements AsyncIterable<Commit>, Disposable {
   }
 
   [Symbol.asyncIterator](): AsyncIterator<Commit> {
+    if (this.#hasEnded) throw new Error('The watch has ended with its loop. Open a new one.');
     return this.#commits;
   }
 
@@ -59,29 +67,36 @@ export class Watch implements AsyncIterable<Commit>, Disposable {
 
   async #connect(): Promise<void> {
     const progress = duration(PROGRESS_MS);
-    const query = { ...this.#bounds.query(), after: this.#position, progress };
+    const snapshot = this.#hasSnapshot && this.#position === undefined ? true : undefined;
+    const query = { ...this.#bounds.query(), after: this.#position, snapshot, progress };
     const request = { ...get('/v1/watch', query, this.#signal), isStream: true };
-    const { headers, body } = (await this.#transport.send(request)).response;
-    this.#store = headers.get('Varve-Store-Id') ?? '';
-    this.#position ??= `${this.#store}-${headers.get('Varve-Durable-Revision')}`;
-    this.#reader = body?.getReader();
+    this.#reply = await this.#transport.send(request);
+    const { headers } = this.#reply;
+    this.#store = headers['varve-store-id'] ?? '';
+    if (!snapshot) this.#position ??= `${this.#store}-${headers['varve-durable-revision']}`;
     if (this.#signal.aborted) this.#disconnect();
   }
 
   #disconnect(): void {
-    this.#reader?.cancel().catch(() => {}); // a broken stream is closed already
-    this.#reader = undefined;
+    this.#reply?.stream?.reader.cancel().catch(() => {}); // a broken stream is closed already
+    this.#reply = undefined;
   }
 
   async *#follow(): AsyncGenerator<Commit> {
     try {
       for (let backoff = new Backoff(); !this.#signal.aborted;) {
         try {
-          if (!this.#reader) await this.#connect();
+          if (!this.#reply) await this.#connect();
           const parts: Json[] = [];
           for await (const event of this.#events()) {
-            if (event.changes) parts.push(event);
-            if ('progress' in event || (event.changes && (event.last || !event.part))) {
+            if (event.changes || event.entry) parts.push(event.entry ?? event);
+            if ('snapshotEnd' in event) {
+              this.#position = `${this.#store}-${event.snapshotEnd}`;
+              yield snapshotOf(this.#bounds, parts.splice(0), event.snapshotEnd, this.#position);
+            } else if (
+              ('progress' in event && this.#position !== undefined) ||
+              (event.changes && (event.last || !event.part))
+            ) {
               this.#position = `${this.#store}-${event.progress ?? event.revision}`;
               backoff = new Backoff();
               if (event.changes) yield commitOf(parts.splice(0), this.#position);
@@ -95,25 +110,31 @@ export class Watch implements AsyncIterable<Commit>, Disposable {
         }
       }
     } finally {
+      this.#hasEnded = true;
       this.close();
     }
+  }
+
+  async #read(): Promise<Uint8Array | undefined> {
+    if (!this.#reply) return undefined;
+    using _timer = setTimeout(() => this.#disconnect(), 3 * PROGRESS_MS);
+    using _wait = this.#transport.waiting(this.#reply, () => this.#disconnect());
+    return (await this.#reply.stream?.reader.read().catch(() => undefined))?.value;
   }
 
   /** Yields the lines of the stream, and throws at its end. */
   async *#events(): AsyncGenerator<Json> {
     const decoder = new TextDecoder();
     for (let rest = ''; ;) {
-      const timer = setTimeout(() => this.#disconnect(), 3 * PROGRESS_MS);
-      const chunk = await this.#reader?.read().catch(() => undefined);
-      clearTimeout(timer);
-      if (!chunk?.value) {
+      const chunk = await this.#read();
+      if (!chunk) {
         if (!this.#signal.aborted) this.#transport.avoid();
         throw unavailable('NO_RESPONSE', 'The watch has ended.');
       }
-      const lines = decoder.decode(chunk.value, { stream: true }).split('\n');
+      const lines = decoder.decode(chunk, { stream: true }).split('\n');
       lines[0] = rest + lines[0];
       rest = lines.pop() ?? '';
-      for (const event of lines.filter(Boolean).map(parse)) {
+      for (const event of lines.filter(Boolean).map((line) => parse(line))) {
         this.#signal.throwIfAborted();
         if (event.problem) throw errorOf(event.problem);
         yield event;

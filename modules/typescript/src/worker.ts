@@ -1,3 +1,4 @@
+import { checkFunction, checkOptions, describe, finished } from './checks.ts';
 import {
   ConflictError,
   RejectedError,
@@ -6,10 +7,12 @@ import {
   VarveError,
 } from './errors.ts';
 import type { Json } from './json.ts';
-import { awaitGrant, checkedLease, handBack, Lease } from './leases.ts';
+import { awaitGrant, handBack, LEASE_MS, Lease } from './leases.ts';
+import { get, post } from './messages.ts';
 import { Job } from './model.ts';
+import { Backoff } from './timers.ts';
 import { Transaction } from './transaction.ts';
-import { Backoff, get, post, type Transport } from './transport.ts';
+import type { Transport } from './transport.ts';
 
 const MAX_ERROR_CHARS = 1000;
 
@@ -32,22 +35,21 @@ export async function work(
   transport: Transport,
   queue: string,
   handler: Handler,
-  { concurrency = 1, maxAttempts = 10, signal, ...more }: WorkOptions,
+  options: WorkOptions,
 ): Promise<void> {
-  const leaseMs = checkedLease(more.leaseMs);
-  if (!(concurrency >= 1 && maxAttempts >= 1)) {
-    throw new RangeError('concurrency and maxAttempts must be at least 1.');
-  }
+  checkFunction(handler, 'handler');
+  checkOptions(options, 'concurrency', 'leaseMs', 'maxAttempts', 'signal');
+  const { concurrency = 1, maxAttempts = 10, leaseMs = LEASE_MS, signal } = options;
   // Otherwise a wrong address or token would look like an empty queue.
   await transport.send(post('/v1/queues/release', { queue, requestId: crypto.randomUUID() }));
-  const timeoutMs = millis((await transport.send(get('/v1/limits'))).json.transactionMaxTimeout);
+  const timeoutMs = millis((await transport.send(get('/v1/limits'))).json().transactionMaxTimeout);
 
   async function deliver(member: Json, start: number): Promise<void> {
     const identity = { queue, receipt: member.receipt };
     const lease = new Lease(transport, '/v1/queues/renew', identity, leaseMs, start);
     const job = new Job(member, lease.signal);
     const run = async (transaction: Transaction) => {
-      await handler(job, transaction);
+      finished(await handler(job, transaction));
       transaction.write({ acknowledge: identity });
     };
     try {
@@ -87,7 +89,7 @@ function verdict(error: unknown, maxAttempts: number): [string, Json] {
   ) {
     return ['release', { delay: 'PT1S' }];
   }
-  const text = String(error).slice(0, MAX_ERROR_CHARS).toWellFormed();
+  const text = describe(error).slice(0, MAX_ERROR_CHARS).toWellFormed();
   return ['fail', { error: text, maxAttempts: error instanceof RejectedError ? 1 : maxAttempts }];
 }
 

@@ -7,6 +7,7 @@ from ._blocking.transaction import Transaction
 from ._blocking.watch import Watch
 from ._blocking.worker import Worker
 from ._errors import (
+    BulkLoadError,
     ConflictError,
     ForbiddenError,
     HistoryGoneError,
@@ -17,12 +18,14 @@ from ._errors import (
     UnknownOutcomeError,
     VarveError,
 )
-from ._model import Change, Commit, Difference, Entry, Job, Outcome, Reverted, Version
+from ._model import Change, Commit, Difference, Entry, Job, Loaded, Outcome, Reverted, Tag, Version
 from ._operations import (
     Absent,
     Add,
+    Append,
     Condition,
     Delete,
+    DeleteRange,
     Enqueue,
     Exists,
     Fence,
@@ -35,6 +38,8 @@ from ._operations import (
 __all__ = [
     "Absent",
     "Add",
+    "Append",
+    "BulkLoadError",
     "Change",
     "Client",
     "Commit",
@@ -42,6 +47,7 @@ __all__ = [
     "Configuration",
     "ConflictError",
     "Delete",
+    "DeleteRange",
     "Difference",
     "Enqueue",
     "Entry",
@@ -52,12 +58,14 @@ __all__ = [
     "HistoryGoneError",
     "Job",
     "LeaseLostError",
+    "Loaded",
     "Lock",
     "Operation",
     "Outcome",
     "Put",
     "RejectedError",
     "Reverted",
+    "Tag",
     "Transaction",
     "UnauthenticatedError",
     "UnavailableError",

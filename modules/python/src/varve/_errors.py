@@ -1,16 +1,11 @@
 """The errors of the client, and what each error says about the effect of a request."""
 
-import inspect
 from collections.abc import Mapping
-from typing import Any, TypeVar
-
-import httpx
-
-T = TypeVar("T")
+from typing import Any
 
 
 class VarveError(Exception):
-    """A call has failed. Unless the error is an `UnknownOutcomeError`, nothing was written.
+    """A call has failed. Nothing was written, except with `UnknownOutcomeError` or `BulkLoadError`.
 
     `code` is a stable name such as `VALUE_TOO_LARGE`, `status` is the HTTP status or 0, and
     `problem` has all members of the server's response.
@@ -38,6 +33,16 @@ class UnavailableError(VarveError):
 
 class UnknownOutcomeError(VarveError):
     """A write may have been applied. It cannot be applied after a later write of this client."""
+
+
+class BulkLoadError(VarveError):
+    """A bulk load has stopped after its first `committed` operations, which stay.
+
+    Unless `is_exact`, the operations of one more request may have been committed.
+    """
+
+    committed: int = 0
+    is_exact: bool = True
 
 
 class ConflictError(VarveError):
@@ -79,16 +84,6 @@ _BY_STATUS = {401: UnauthenticatedError, 403: ForbiddenError}
 _OF_EARLIER_ATTEMPT = ("IDEMPOTENCY_IN_PROGRESS", "RESPONSE_EXPIRED", "TRANSACTION_BUSY")
 
 
-def finished(result: T) -> T:
-    """Returns the result of an application's function, unless the function has yet to run."""
-    if inspect.iscoroutine(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
-        raise TypeError(
-            f"The function has returned a {type(result).__name__}, which would never run. Only"
-            " the transactions and jobs of varve.asyncio.Client take an async function."
-        )
-    return result
-
-
 def unavailable(code: str, detail: str, *, may_have_run: bool) -> UnavailableError:
     error = UnavailableError(code, detail)
     error.may_have_run = may_have_run
@@ -106,15 +101,3 @@ def of_problem(status: int, problem: Mapping[str, Any], retry_after: str = "") -
         return error
     kind = _BY_CODE.get(code) or _BY_STATUS.get(status, VarveError)
     return kind(code, detail, status, problem)
-
-
-def of_response(response: httpx.Response) -> VarveError:
-    problem = {
-        "code": "UNEXPECTED_RESPONSE",
-        "detail": f"The response with status {response.status_code} is not from Varve."
-        " Check the URL, and any proxy between the client and the server.",
-    }
-    if response.headers.get("Content-Type", "").startswith("application/problem+json"):
-        problem |= response.json()
-    status = 502 if response.is_success else response.status_code
-    return of_problem(status, problem, response.headers.get("Retry-After", ""))

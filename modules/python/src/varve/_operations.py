@@ -1,9 +1,10 @@
-"""The operations and conditions of transactions. Durations are in seconds."""
+"""The operations and conditions of transactions."""
 
 from dataclasses import dataclass, field
 from typing import TypeAlias
 
-from ._model import Entry, Json, Key, Value, duration, encode, to_json
+from ._json import JsonDefault
+from ._model import Bounds, Duration, Entry, Json, Key, Value, duration, encode, integer, to_json
 
 
 @dataclass(frozen=True)
@@ -19,7 +20,28 @@ class Put:
 
     key: Key
     value: Value = field(repr=False)
-    ttl: float | None = None
+    ttl: Duration | None = None
+
+
+@dataclass(frozen=True)
+class Append:
+    """Writes a new key with a prefix. Such keys sort by their commits. The result is the key."""
+
+    prefix: Key
+    value: Value = field(repr=False)
+    ttl: Duration | None = None
+
+
+@dataclass(frozen=True)
+class DeleteRange:
+    """Deletes the keys that have `prefix`, from `start` to before `end`.
+
+    To prevent accidents, a range needs a bound, and no bound may be empty.
+    """
+
+    prefix: Key | None = None
+    start: Key | None = None
+    end: Key | None = None
 
 
 @dataclass(frozen=True)
@@ -43,7 +65,7 @@ class Enqueue:
 
     queue: str
     value: Value = field(repr=False)
-    delay: float = 0
+    delay: Duration = 0
 
 
 @dataclass(frozen=True)
@@ -75,29 +97,48 @@ class Fence:
     token: int
 
 
-Operation: TypeAlias = Get | Put | Delete | Add | Enqueue
+Operation: TypeAlias = Get | Put | Append | Delete | DeleteRange | Add | Enqueue
 Condition: TypeAlias = Exists | Absent | Unchanged | Fence
 
 
-def _value(value: Value) -> Json:
-    content, content_type = encode(value)
-    return {"value": to_json(content), "contentType": content_type}
+def _with_value(member: Json, value: Value, hook: JsonDefault, ttl: Duration | None = None) -> Json:
+    content, content_type = encode(value, hook)
+    member["value"], member["contentType"] = to_json(content), content_type
+    if ttl is not None:
+        member["ttl"] = expiry(ttl)
+    return member
 
 
-def operation_json(operation: Operation) -> Json:
+def expiry(ttl: Duration) -> str:
+    return duration(ttl, "ttl", least=0.001)
+
+
+def _range(operation: DeleteRange) -> Json:
+    given = [bound for bound in vars(operation).values() if bound is not None]
+    if not given or not all(given):
+        raise ValueError("A range to delete needs a prefix, a start or an end, and none empty.")
+    return Bounds.of(operation.prefix or "", operation.start or "", operation.end or "").json()
+
+
+def operation_json(operation: Operation, hook: JsonDefault) -> Json:
     match operation:
+        case Put():
+            member = {"key": to_json(operation.key)}
+            return {"put": _with_value(member, operation.value, hook, operation.ttl)}
         case Get(key):
             return {"get": {"key": to_json(key)}}
-        case Put(key, value, ttl):
-            expiry = {} if ttl is None else {"ttl": duration(ttl)}
-            return {"put": {"key": to_json(key)} | _value(value) | expiry}
+        case Append(prefix, value, ttl):
+            generated = {"prefix": to_json(prefix), "revision": True}
+            return {"put": _with_value({"key": generated}, value, hook, ttl)}
         case Delete(key):
             return {"delete": {"key": to_json(key)}}
+        case DeleteRange():
+            return {"deleteRange": _range(operation)}
         case Add(key, delta):
-            return {"add": {"key": to_json(key), "delta": delta}}
+            return {"add": {"key": to_json(key), "delta": integer(delta, "delta")}}
         case Enqueue(queue, value, delay):
-            wait = {"delay": duration(delay)} if delay else {}
-            return {"enqueue": {"queue": queue} | _value(value) | wait}
+            wait = {"delay": duration(delay, "delay")} if delay else {}
+            return {"enqueue": _with_value({"queue": queue} | wait, value, hook)}
     raise TypeError(f"A {type(operation).__name__} is no operation. Pass each Put by itself.")
 
 

@@ -1,11 +1,17 @@
 """Concurrency for the blocking client. `_with_asyncio` has the same names."""
 
+import logging
 import threading
 import time
 from collections.abc import Callable
 
+from ._callbacks import finished
+
+IS_ASYNC = False
 Mutex = threading.Lock
 sleep = time.sleep
+result_of = finished
+each_of = iter
 
 
 class Event(threading.Event):
@@ -15,8 +21,16 @@ class Event(threading.Event):
 
 class Task:
     def __init__(self, work: Callable[[], None]) -> None:
-        self._thread = threading.Thread(target=work, name="varve", daemon=True)
+        def run() -> None:
+            if (error := failure_of(work)) is not None:
+                logging.getLogger("varve").error("Background work has failed.", exc_info=error)
+
+        self._thread = threading.Thread(target=run, name="varve", daemon=True)
         self._thread.start()
+
+    @property
+    def is_running(self) -> bool:
+        return self._thread.is_alive()
 
     def cancel(self) -> None:
         """Does nothing, because a thread ends only when its work sees that it should."""
@@ -25,9 +39,22 @@ class Task:
         self._thread.join()
 
 
-def is_canceled() -> bool:
-    return False
+def current_loop() -> object:
+    """Threads can share connections, so all have the same loop."""
+    return threading
+
+
+def is_running(_: object) -> bool:
+    return True
 
 
 def shielded(cleanup: Callable[[], None]) -> None:
     cleanup()
+
+
+def failure_of(work: Callable[[], object]) -> BaseException | None:
+    try:
+        work()
+    except BaseException as error:
+        return error
+    return None

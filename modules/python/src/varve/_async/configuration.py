@@ -8,11 +8,13 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Generic, Self, TypeVar
 
-from .._errors import HistoryGoneError, RejectedError, finished
+from .._callbacks import finished, message_of
+from .._errors import HistoryGoneError, RejectedError
+from .._messages import get, post
 from .._model import Bounds, Entry, Json, entry_of
 from .._with_asyncio import Event, Mutex, Task, shielded
-from .leases import log
-from .transport import Backoff, Transport, get, post
+from .transaction import log
+from .transport import Backoff, Transport
 from .watch import Watch
 
 T = TypeVar("T")
@@ -35,6 +37,7 @@ class Configuration(Generic[T]):
         self._is_optional = optional
         self._status: Json = {}
         self._is_closed = False
+        self._follower: Task | None = None
 
     @property
     def current(self) -> T:
@@ -44,9 +47,16 @@ class Configuration(Generic[T]):
         if self._process != os.getpid() and not self._is_closed:
             self._name_instance()
             self._start()
+        if not self._is_closed and self._follower and not self._follower.is_running:
+            raise RuntimeError(
+                "The configuration is no longer followed, because its client is closed, or its"
+                " task was canceled."
+            )
         return self._current
 
     async def __aenter__(self) -> Self:
+        if self._follower:
+            raise RuntimeError("A configuration runs only once. Ask the client for a new one.")
         self._name_instance()
         try:
             self._apply(await self._read())
@@ -59,7 +69,8 @@ class Configuration(Generic[T]):
         self._is_closed = True
         if self._process == os.getpid():
             self._watch._is_closed = True
-            self._follower.cancel()
+            if self._follower:
+                self._follower.cancel()
             self._stopped.set()
             await shielded(self._report)
 
@@ -84,7 +95,7 @@ class Configuration(Generic[T]):
                     entries[entry.key.removeprefix(self._prefix)] = entry
             query = {"pageToken": page["nextPageToken"]} if "nextPageToken" in page else {}
         self._revision = page["revision"]
-        self._position = f"{response.headers['Varve-Store-Id']}-{self._revision}"
+        self._position = f"{response.headers['varve-store-id']}-{self._revision}"
         return entries
 
     def _apply(self, entries: dict[str, Entry]) -> None:
@@ -94,10 +105,13 @@ class Configuration(Generic[T]):
                 raise RejectedError("The prefix has no keys.")
             self._current = finished(self._parse(entries))
             self._status = {"state": "APPLIED", "revision": revision, "appliedRevision": revision}
-        except Exception as error:
+        except KeyboardInterrupt:
+            raise
+        except BaseException as error:  # also the sys.exit of a parser
             # The message of any other error may quote a value.
             is_safe = isinstance(error, RejectedError)
-            reason = str(error) if is_safe else f"Parsing has failed with {type(error).__name__}."
+            kind = type(error).__name__
+            reason = message_of(error) if is_safe else f"Parsing has failed with {kind}."
             reason = "".join(c if c.isprintable() else " " for c in reason[:_MAX_REASON_CHARS])
             log.error("Revision %s of %s is rejected. %s", revision, self._prefix, reason)
             verdict = {"state": "REJECTED", "revision": revision, "reason": reason or "Rejected."}

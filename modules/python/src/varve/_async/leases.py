@@ -1,6 +1,5 @@
 """Waits for locks and jobs, and renews their leases. See Varve's "Locks and queues"."""
 
-import logging
 import os
 import socket
 import time
@@ -8,13 +7,15 @@ import uuid
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 
-from .._errors import LeaseLostError, UnauthenticatedError, UnavailableError, VarveError, finished
-from .._model import Json, duration
+from .._callbacks import finished
+from .._errors import LeaseLostError, UnauthenticatedError, UnavailableError, VarveError
+from .._messages import post
+from .._model import Duration, Json, duration
+from .._model import seconds as to_seconds
 from .._operations import Fence
-from .._with_asyncio import Event, Task, shielded, sleep
-from .transport import Backoff, Transport, post
-
-log = logging.getLogger("varve")
+from .._with_asyncio import Event, Task, failure_of, shielded, sleep
+from .transaction import log, release_after_commit, require_released
+from .transport import Backoff, Transport
 
 _POLL_SECONDS = 10
 _HAND_BACK_SECONDS = 5
@@ -48,10 +49,8 @@ async def hand_back(transport: Transport, path: str, body: Json, lease: float) -
     await shielded(send)
 
 
-def checked_lease(seconds: float) -> float:
-    if not 1 <= seconds <= 365 * 86_400:
-        raise ValueError(f"A lease must be between 1 s and 365 days, not {seconds} s.")
-    return seconds
+def checked_lease(lease: Duration) -> float:
+    return to_seconds(lease, "lease", 1, 365 * 86_400)
 
 
 class Wait:
@@ -147,7 +146,11 @@ class Lease:
             except Exception:
                 log.debug("Cannot renew a lease; trying again.", exc_info=True)
                 due = time.monotonic() + min(self._seconds / 30, 0.5)
-        if self._on_lost and not self._ended.is_set():
+        if not self._ended.is_set() and (error := await failure_of(self._tell_loss)):
+            log.error("The function on_lost has failed.", exc_info=error)
+
+    async def _tell_loss(self) -> None:
+        if self._on_lost:
             finished(self._on_lost())
 
 
@@ -177,8 +180,14 @@ async def hold(
     timeout: float,
     on_lost: Callable[[], object] | None,
 ) -> AsyncIterator[Lock]:
+    async def release() -> None:
+        if lease:
+            lease.end()
+            await hand_back(transport, "/v1/locks/release", identity, seconds)
+
+    require_released(name)
     wait = Wait(transport, "lock", name, seconds)
-    lease = None
+    lease: Lease | None = None
     try:
         granted = await wait.run("acquire", {"owner": process_name()}, timeout)
         if granted is None:
@@ -192,6 +201,5 @@ async def hold(
     finally:
         if lease is None:
             await wait.withdraw()
-        elif lease.is_of_this_process:
-            lease.end()
-            await hand_back(transport, "/v1/locks/release", identity, seconds)
+        elif lease.is_of_this_process and not release_after_commit(Fence(name, token), release):
+            await release()

@@ -1,16 +1,44 @@
 """Transactions that are run again after a conflict."""
 
 import contextlib
+import logging
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextvars import ContextVar
 from typing import TypeVar
 
-from .._errors import ConflictError, UnavailableError, VarveError, finished
-from .._model import Bounds, Entry, Json, Key, Value, duration, entry_of, key_of, to_bytes, to_url
-from .._operations import Add, Delete, Enqueue, Fence, Get, Put, condition_json, operation_json
-from .._with_asyncio import Mutex, shielded, sleep
-from .transport import Backoff, Transport, post
+from .._errors import ConflictError, UnavailableError, VarveError
+from .._messages import Request, post
+from .._model import (
+    Bounds,
+    Duration,
+    Entry,
+    Json,
+    Key,
+    Value,
+    duration,
+    entry_of,
+    key_of,
+    scan_limit,
+    to_url,
+)
+from .._operations import (
+    Add,
+    Append,
+    Delete,
+    DeleteRange,
+    Enqueue,
+    Fence,
+    Get,
+    Operation,
+    Put,
+    condition_json,
+    operation_json,
+)
+from .._with_asyncio import IS_ASYNC, Mutex, result_of, shielded, sleep
+from .transport import Backoff, Transport
+
+log = logging.getLogger("varve")
 
 T = TypeVar("T")
 
@@ -30,51 +58,87 @@ class Transaction:
 
     def __init__(self, transport: Transport, options: Json, turn: Key | None) -> None:
         self._transport, self._options, self._turn = transport, options, turn
-        self._path = ""
+        self._id = b""
         self._steps = 0
         self._buffer: list[Json] = []
         self._has_writes = False
         self._is_open = True
         self._failure: VarveError | None = None
         self._mutex = Mutex()
+        self._fences: list[Fence] = []
+        self._releases: dict[str, Callable[[], Awaitable[None]]] = {}
 
     async def get(self, key: Key) -> Entry | None:
         """Returns the entry of a key, or None."""
-        entry = (await self._read(operation_json(Get(key))))["get"].get("entry")
+        entry = (await self._read(operation_json(Get(key), None)))["get"].get("entry")
         return entry_of(entry) if entry else None
 
     async def scan(
-        self, prefix: Key = "", *, start: Key = "", end: Key = ""
+        self,
+        prefix: Key = "",
+        *,
+        start: Key = "",
+        end: Key = "",
+        reverse: bool = False,
+        limit: int | None = None,
     ) -> AsyncIterator[Entry]:
-        """Yields entries in the order of their keys, as `Client.scan` does."""
-        bounds = Bounds.of(prefix, start, end)
-        while not bounds.is_empty():
-            page = (await self._read({"scan": bounds.json() | {"limit": _PAGE_ENTRIES}}))["scan"]
+        """Yields entries as `Client.scan` does, but none that this transaction has appended."""
+        bounds, left = Bounds.of(prefix, start, end), scan_limit(limit)
+        while left and not bounds.is_empty():
+            scan = bounds.json() | {"limit": min(left, _PAGE_ENTRIES), "reverse": bool(reverse)}
+            page = (await self._read({"scan": scan}))["scan"]
             for member in page["entries"]:
                 yield entry_of(member)
             if not page.get("more"):
                 return
-            bounds = Bounds(to_bytes(key_of(page["entries"][-1]["key"])) + b"\0", bounds.end)
+            left -= len(page["entries"])
+            bounds = bounds.after(key_of(page["entries"][-1]["key"]), reverse)
 
-    def put(self, key: Key, value: Value, *, ttl: float | None = None) -> None:
-        """Writes a key. Without `ttl` in seconds, the key does not expire."""
-        self._write(operation_json(Put(key, value, ttl)))
+    async def count(self, prefix: Key = "", *, start: Key = "", end: Key = "") -> int:
+        """Returns the number of keys in a range."""
+        bounds = Bounds.of(prefix, start, end)
+        if bounds.is_empty():
+            return 0
+        return int((await self._read({"count": bounds.json()}))["count"]["keys"])
+
+    def put(self, key: Key, value: Value, *, ttl: Duration | None = None) -> None:
+        """Writes a key. Without `ttl`, the key does not expire."""
+        self._run(Put(key, value, ttl))
+
+    def append(self, prefix: Key, value: Value, *, ttl: Duration | None = None) -> None:
+        """Writes a new key with a prefix. The key has no name before the commit."""
+        self._run(Append(prefix, value, ttl))
 
     def delete(self, key: Key) -> None:
         """Deletes a key, if the key exists."""
-        self._write(operation_json(Delete(key)))
+        self._run(Delete(key))
+
+    def delete_range(
+        self, prefix: Key | None = None, *, start: Key | None = None, end: Key | None = None
+    ) -> None:
+        """Deletes a range, as `DeleteRange` does."""
+        self._run(DeleteRange(prefix, start, end))
 
     def add(self, key: Key, delta: int = 1) -> None:
         """Adds to a 64-bit counter, which is 0 while its key is absent."""
-        self._write(operation_json(Add(key, delta)))
+        self._run(Add(key, delta))
 
-    def enqueue(self, queue: str, value: Value, *, delay: float = 0) -> None:
+    def enqueue(self, queue: str, value: Value, *, delay: Duration = 0) -> None:
         """Adds a job to a queue, if the transaction commits."""
-        self._write(operation_json(Enqueue(queue, value, delay)))
+        self._run(Enqueue(queue, value, delay))
 
     def require(self, fence: Fence) -> None:
-        """Lets the transaction commit only while a lock is held. Pass `Lock.fence`."""
+        """Lets the transaction commit only while a lock is held. Pass `Lock.fence`.
+
+        If the lock's block ends inside this transaction, the lock is released after the commit.
+        """
+        if not isinstance(fence, Fence):
+            raise TypeError(f"Pass the fence of a lock, not a {type(fence).__name__}.")
         self._write(condition_json(fence))
+        self._fences.append(fence)
+
+    def _run(self, operation: Operation) -> None:
+        self._write(operation_json(operation, self._transport.json_default))
 
     def _write(self, operation: Json) -> None:
         self._require_open()
@@ -103,31 +167,36 @@ class Transaction:
 
     async def _send(self, operations: list[Json]) -> Json:
         body: Json = {"operations": operations}
-        if not self._path:
+        if not self._id:
             request = post("/v1/transactions", body | self._options | {"numbered": True})
             if self._turn:
-                turn = {"Turn-Key": to_url(self._turn), "Turn-Wait": "PT2S"}
-                request = request.with_headers(turn)
+                request.headers |= {"Turn-Key": to_url(self._turn), "Turn-Wait": "PT2S"}
             body = (await self._transport.send(request)).json()
-            self._path = f"/v1/transactions/{body['id']}"
+            self._id = body["id"].encode()
             return body
-        request = post(f"{self._path}/operations", body)
+        request = self._post("operations", body)
         if len(operations) > 1:
             self._steps += 1
-            request = request.with_headers({"Varve-Step": str(self._steps)})
+            request.headers["Varve-Step"] = str(self._steps)
         return dict((await self._transport.attempt(request)).json())
 
+    def _post(self, verb: str, body: Json, timeout: float | None = None) -> Request:
+        request = post("/v1/transactions/{id}/" + verb, body, timeout)
+        request.subject = self._id
+        return request
+
     async def _commit(self, message: str | None) -> None:
-        await sleep(0)  # lets a task that was never awaited begin its read
+        if IS_ASYNC:
+            await sleep(0)  # lets a task that was never awaited begin its read
         self._require_open()
         self._is_open = False
         if self._mutex.locked():
             raise RuntimeError("A read is still running. Wait for it inside the transaction.")
         if not self._has_writes:
             return  # reads of one snapshot are serializable as they are
-        if self._path:
-            request = post(f"{self._path}/commit", {"operations": self._buffer})
-            request = request.with_headers({"Varve-Step": str(self._steps + 1)})
+        if self._id:
+            request = self._post("commit", {"operations": self._buffer})
+            request.headers["Varve-Step"] = str(self._steps + 1)
         else:
             request = post("/v1/txn", {"success": self._buffer})
         try:
@@ -136,16 +205,34 @@ class Transaction:
             if error.code != "RESPONSE_EXPIRED":  # committed, but with too many results to store
                 self._failure = error
                 raise
-        self._path = ""
+        self._id = b""
 
     async def _end(self) -> None:
-        async def roll_back() -> None:
-            with contextlib.suppress(VarveError):  # the transaction also expires by itself
-                await self._transport.attempt(post(f"{self._path}/rollback", {}, timeout=2))
+        async def clean_up() -> None:
+            if needs_rollback:
+                with contextlib.suppress(VarveError):  # the transaction also expires by itself
+                    await self._transport.attempt(self._post("rollback", {}, timeout=2))
+            for release in self._releases.values():
+                await release()
 
         self._is_open = False
-        if self._path and not isinstance(self._failure, ConflictError):
-            await shielded(roll_back)
+        needs_rollback = self._id and not isinstance(self._failure, ConflictError)
+        if needs_rollback or self._releases:
+            await shielded(clean_up)
+
+
+def release_after_commit(fence: Fence, release: Callable[[], Awaitable[None]]) -> bool:
+    """Leaves the release of a lock to the open transaction that requires its fence, if any."""
+    for outer in _current.get():
+        if outer._is_open and fence in outer._fences:
+            outer._releases[fence.lock] = release
+            return True
+    return False
+
+
+def require_released(lock: str) -> None:
+    if any(outer._is_open and lock in outer._releases for outer in _current.get()):
+        raise RuntimeError(f"This transaction still holds lock {lock}, because it requires it.")
 
 
 def require_no_transaction(transport: Transport) -> None:
@@ -158,11 +245,11 @@ def require_no_transaction(transport: Transport) -> None:
 
 async def transact(
     transport: Transport,
-    work: Callable[[Transaction], Awaitable[T]],
-    timeout: float | None = None,
+    work: Callable[[Transaction], Awaitable[T] | T],
+    timeout: Duration | None = None,
     message: str | None = None,
 ) -> T:
-    options = {} if timeout is None else {"timeout": duration(timeout)}
+    options = {} if timeout is None else {"timeout": duration(timeout, "timeout", least=0.001)}
     backoff: Backoff | None = None
     turn: Key | None = None
     give_up_at = time.monotonic() + _CONFLICT_SECONDS
@@ -170,24 +257,26 @@ async def transact(
         transaction = Transaction(transport, options, turn)
         outer = _current.set((*_current.get(), transaction))
         try:
-            result = finished(await work(transaction))
+            result = await result_of(work(transaction))
             await transaction._commit(message)
             return result
         except Exception:
             failure = transaction._failure
             if isinstance(failure, ConflictError) and time.monotonic() < give_up_at:
                 turn, pause = _contended_key(failure), 0.0
-            elif transaction._path and _ends_only_this_attempt(failure):
+            elif transaction._id and _ends_only_this_attempt(failure):
                 backoff = backoff or Backoff(transport.retry_for)
                 if (next_pause := backoff.next(failure)) is None:
                     raise
+                log.warning("The function of a transaction runs again. %s", failure)
                 pause = next_pause
             else:
                 raise
         finally:
             _current.reset(outer)
             await transaction._end()
-        await sleep(pause)
+        if pause:
+            await sleep(pause)
 
 
 def _ends_only_this_attempt(failure: VarveError | None) -> bool:

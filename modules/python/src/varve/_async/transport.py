@@ -1,35 +1,37 @@
 """Sends requests to the nodes, and retries them. See Varve's "Protocol of client libraries"."""
 
 import itertools
-import json
 import math
 import os
 import random
+import re
 import ssl
 import time
 import weakref
 from collections.abc import Awaitable, Callable, Sequence
+from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
-from typing import TypeVar
-from urllib.parse import quote, urlencode
-
-import httpx
+from typing import Any, TypeVar
 
 from .._errors import (
     UnauthenticatedError,
     UnavailableError,
     UnknownOutcomeError,
     VarveError,
-    of_response,
     unavailable,
 )
+from .._json import JsonDefault
+from .._messages import Request, Response, post
 from .._model import Json, duration
-from .._with_asyncio import Mutex, sleep
+from .._with_asyncio import Mutex, current_loop, is_running, sleep
+from .connections import Connections
 
 T = TypeVar("T")
 
 # A canceled call leaves a node that has answered no call for this long.
 _SILENT_SECONDS = 1
+
+_TOKEN = re.compile("[!-~]+")
 
 # The refusals that only the write itself can cause. Each proves that no attempt was applied.
 _VERDICTS = frozenset(
@@ -46,31 +48,6 @@ _VERDICTS = frozenset(
         "TRANSACTION_NOT_FOUND",
     }
 )
-
-
-@dataclass(frozen=True)
-class Request:
-    method: str
-    target: str
-    body: bytes | None = None
-    headers: dict[str, str] = field(default_factory=dict)
-    timeout: float | None = None
-    is_stream: bool = False
-
-    def with_headers(self, headers: dict[str, str]) -> "Request":
-        return Request(self.method, self.target, self.body, self.headers | headers, self.timeout)
-
-    def with_message(self, message: str | None) -> "Request":
-        return self if message is None else self.with_headers({"Varve-Message": quote(message)})
-
-
-def get(path: str, query: Json) -> Request:
-    return Request("GET", f"{path}?{urlencode(query)}" if query else path)
-
-
-def post(path: str, body: Json, timeout: float | None = None) -> Request:
-    content = json.dumps(body, ensure_ascii=False, separators=(",", ":")).encode()
-    return Request("POST", path, content, {"Content-Type": "application/json"}, timeout)
 
 
 class Backoff:
@@ -98,14 +75,14 @@ class _ClientId:
 class _Call:
     """A call id, with what is known about the attempts that have carried it."""
 
-    def __init__(self, client: _ClientId, credentials: dict[str, str]) -> None:
+    def __init__(self, client: _ClientId, authorization: str) -> None:
         try:
             self._slot, last = client.free.pop()
         except IndexError:
             self._slot, last = next(client.slots), 0
         self._client, self._sequence = client, last + 1
-        self.credentials = credentials  # of the first attempt
-        self.header = {"Varve-Call-Id": f"{client.text}.{self._slot}.{self._sequence}"}
+        self.authorization: str | None = authorization  # of the first attempt
+        self.id = f"{client.text}.{self._slot}.{self._sequence}"
         self._was_sent = self.may_have_run = False
 
     def release(self) -> None:
@@ -135,9 +112,10 @@ class Transport:
         tls: ssl.SSLContext,
         timeout: float,
         retry_for: float,
+        json_default: JsonDefault,
     ) -> None:
         self._urls, self._token, self._tls = [url.rstrip("/") for url in urls], token, tls
-        self.timeout, self.retry_for = timeout, retry_for
+        self.timeout, self.retry_for, self.json_default = timeout, retry_for, json_default
         self._node = 0
         self._unanswered_since = math.inf
         self.is_closed = False
@@ -146,34 +124,60 @@ class Transport:
 
     def start_anew(self) -> None:
         """Forgets the state that a forked process must not share with its parent."""
-        # Waiting workers must never take the connection that the renewal of a lease needs.
-        limits = httpx.Limits(max_connections=None, max_keepalive_connections=64)
-        self._http = httpx.AsyncClient(verify=self._tls, limits=limits)
         self._client_id = _ClientId("", 0)
         self._given_up: list[_Call] = []
+        self._loop: Any = None
+        self._connect_anew()
+
+    def _connect_anew(self) -> None:
+        self._connections = Connections(self._urls, self._tls, self._authorization)
         self._mutex = Mutex()
 
+    def _enter_loop(self) -> None:
+        """Connections belong to one event loop, so another loop needs new ones."""
+        loop = current_loop()
+        if self._loop not in (loop, None):
+            if is_running(self._loop):
+                raise RuntimeError("Another event loop uses this client. Give each loop its own.")
+            self._connect_anew()
+        self._loop = loop
+
     async def aclose(self) -> None:
+        self._enter_loop()
         self.is_closed = True
-        await self._http.aclose()
+        await self._connections.aclose()
 
     def avoid(self, node: int | None = None) -> None:
         """Makes later requests go to another node than `node`, or than the current node."""
         if node in (None, self._node):
+            self._connections.retire(self._urls[self._node])
             self._node = (self._node + 1) % len(self._urls)
             self._unanswered_since = math.inf
 
-    async def attempt(self, request: Request) -> httpx.Response:
+    def waiting(self, stream: Response) -> AbstractContextManager[None]:
+        """Has a wait for more of a stream aborted if its node is silent."""
+        return self._connections.waiting(stream.url, stream.headers.get("varve-node"))
+
+    async def attempt(self, request: Request, authorization: str | None = None) -> Response:
         """Sends a request once, and returns a successful response."""
         if self.is_closed:
             raise VarveError("CLOSED", "The client is closed.")
-        node = self._node
-        if request.timeout is None:  # other requests wait for a lock, a job or a change
-            self._unanswered_since = min(self._unanswered_since, time.monotonic())
+        self._enter_loop()
+        node, timeout = self._node, request.timeout
+        if authorization is None:
+            authorization = self._authorization()
+        if timeout is None:
+            timeout = self.timeout + (len(request.body) >> 20)
+            if self._unanswered_since == math.inf:
+                self._unanswered_since = time.monotonic()
         try:
-            return await self._exchange(self._urls[node], request)
-        except UnavailableError as error:
-            if error.status == 0 or error.status >= 500:
+            response = await self._connections.send(
+                self._urls[node], request, authorization, timeout
+            )
+        except VarveError as error:
+            if error.status:
+                self._unanswered_since = math.inf
+            if isinstance(error, UnavailableError) and (error.status == 0 or error.status >= 500):
                 self.avoid(node)
             raise
         except BaseException as error:
@@ -182,51 +186,45 @@ class Transport:
             if is_canceled and self._is_silent(request):
                 self.avoid(node)
             raise
+        self._unanswered_since = math.inf
+        return response
 
     def _is_silent(self, request: Request) -> bool:
         unanswered_seconds = time.monotonic() - self._unanswered_since
         return request.timeout is None and unanswered_seconds >= _SILENT_SECONDS
 
-    async def _exchange(self, url: str, request: Request) -> httpx.Response:
-        built = self._http.build_request(
-            request.method,
-            url + request.target,
-            content=request.body,
-            headers=request.headers
-            if "Authorization" in request.headers
-            else request.headers | self._credentials(),
-            timeout=request.timeout or self.timeout + (len(request.body or b"") >> 20),
-        )
+    def _authorization(self) -> str:
+        if self._token is None:
+            return ""
         try:
-            response = await self._http.send(built, stream=request.is_stream)
-            self._unanswered_since = math.inf
-            if response.is_success and "Varve-Store-Id" in response.headers:
-                return response
-            await response.aread()
-        except (httpx.ConnectError, httpx.ConnectTimeout) as cause:
-            code = "TLS_FAILED" if "CERTIFICATE" in str(cause) else "NO_RESPONSE"
-            detail = f"Cannot connect to {built.url.netloc.decode()} ({cause})."
-            raise unavailable(code, detail, may_have_run=False) from cause
-        except httpx.LocalProtocolError:  # its message may quote the token
-            raise ValueError("A header of the request has an invalid character.") from None
-        except httpx.RequestError as cause:
-            detail = f"{built.url.netloc.decode()} has not responded ({type(cause).__name__})."
-            raise unavailable("NO_RESPONSE", detail, may_have_run=True) from cause
-        raise of_response(response)
-
-    def _credentials(self) -> dict[str, str]:
-        try:
-            return {"Authorization": f"Bearer {self._token().strip()}"} if self._token else {}
-        except OSError as cause:
+            token = self._token().strip()
+        except KeyboardInterrupt:
+            raise
+        except BaseException as cause:
             raise unavailable("NO_TOKEN", "Cannot get the token.", may_have_run=False) from cause
+        if not isinstance(token, str) or not _TOKEN.fullmatch(token):
+            raise unavailable("NO_TOKEN", "The token is empty or malformed.", may_have_run=False)
+        return "Bearer " + token
 
-    async def send(self, request: Request) -> httpx.Response:
+    async def send(self, request: Request) -> Response:
         """Sends a request that is safe to repeat."""
         return await self.retry(lambda: self.attempt(request))
 
+    async def send_once(self, request: Request) -> Response:
+        """Sends a write that takes no call id. Repeats it only if it has certainly not run."""
+
+        async def attempt() -> Response:
+            try:
+                return await self.attempt(request)
+            except UnavailableError as error:
+                if error.may_have_run:
+                    raise _unknown_outcome(error) from error
+                raise
+
+        return await self.retry(attempt)
+
     async def retry(self, attempt: Callable[[], Awaitable[T]]) -> T:
-        backoff = Backoff(self.retry_for)
-        refusals = 0
+        backoff, refusals = Backoff(self.retry_for), 0
         while True:
             try:
                 return await attempt()
@@ -245,12 +243,12 @@ class Transport:
         async def attempt() -> Json:
             nonlocal call
             while True:
-                credentials = self._credentials()
-                call = call or await self._begin_call(credentials)
+                authorization = self._authorization()
+                call = call or await self._begin_call(authorization)
                 started = time.monotonic()
                 try:
-                    headers = call.header | credentials
-                    result: Json = (await self.attempt(request.with_headers(headers))).json()
+                    request.headers["Varve-Call-Id"] = call.id
+                    result: Json = (await self.attempt(request, authorization)).json()
                     return result
                 except VarveError as error:
                     if not call.needs_new_id(error, time.monotonic() - started):
@@ -265,10 +263,7 @@ class Transport:
         except VarveError as error:
             if call and call.may_have_run:
                 self._given_up.append(call)
-                detail = f"The write may or may not have been applied. {error.detail}"
-                raise UnknownOutcomeError(
-                    error.code, detail, error.status, error.problem
-                ) from error
+                raise _unknown_outcome(error) from error
             if call:
                 call.release()
             raise
@@ -280,8 +275,10 @@ class Transport:
             call.release()
         return result
 
-    async def _begin_call(self, credentials: dict[str, str]) -> _Call:
-        await self.fence()
+    async def _begin_call(self, authorization: str) -> _Call:
+        self._enter_loop()
+        if self._given_up:
+            await self.fence()
         if time.monotonic() >= self._client_id.replace_at:
             async with self._mutex:
                 now = time.monotonic()
@@ -289,7 +286,7 @@ class Transport:
                     ttl = duration(min(max(600, 3 * (self.retry_for + self.timeout)), 86_400))
                     issued = (await self.attempt(post("/v1/clients", {"ttl": ttl}))).json()
                     self._client_id = _ClientId(issued["id"], now + issued["ttlMs"] / 2000)
-        return _Call(self._client_id, credentials)
+        return _Call(self._client_id, authorization)
 
     async def fence(self) -> None:
         """Ensures that the writes which this client has given up can no longer be applied."""
@@ -302,14 +299,21 @@ class Transport:
 
     async def _send_fence(self, call: _Call) -> None:
         """Only the caller of a write can fence it, so the token of the write is tried first."""
+        request = post("/v1/txn", {})
+        request.headers["Varve-Call-Id"] = call.id
         try:
-            await self.attempt(post("/v1/txn", {}).with_headers(call.header | call.credentials))
+            await self.attempt(request, call.authorization)
         except VarveError as error:
-            if call.credentials and (error.status == 401 or error.code == "CLIENT_EXPIRED"):
-                call.credentials = {}
+            if call.authorization and (error.status == 401 or error.code == "CLIENT_EXPIRED"):
+                call.authorization = None
                 await self._send_fence(call)
             elif error.status not in (403, 410):
                 raise
+
+
+def _unknown_outcome(error: VarveError) -> UnknownOutcomeError:
+    detail = f"The write may or may not have been applied. {error.detail}"
+    return UnknownOutcomeError(error.code, detail, error.status, error.problem)
 
 
 _transports: "weakref.WeakSet[Transport]" = weakref.WeakSet()

@@ -1,6 +1,5 @@
 """A stream of commits that resumes by itself."""
 
-import dataclasses
 import json
 from collections.abc import AsyncGenerator
 from contextlib import aclosing
@@ -9,9 +8,10 @@ from typing import Self
 import httpx
 
 from .._errors import UnavailableError, of_problem, unavailable
-from .._model import Bounds, Commit, Json, commit_of, duration
+from .._messages import Response, get
+from .._model import Bounds, Commit, Json, commit_of, duration, snapshot_of
 from .._with_asyncio import sleep
-from .transport import Backoff, Transport, get
+from .transport import Backoff, Transport
 
 _PROGRESS_SECONDS = 2
 
@@ -23,44 +23,57 @@ class Watch:
     `HistoryGoneError` if the server no longer has the next commit.
     """
 
-    def __init__(self, transport: Transport, bounds: Bounds, after: int | str | None) -> None:
+    def __init__(
+        self, transport: Transport, bounds: Bounds, after: int | str | None, snapshot: bool = False
+    ) -> None:
         self._transport, self._bounds, self._position = transport, bounds, after
-        self._response: httpx.Response | None = None
+        self._has_snapshot = snapshot
+        self._response: Response | None = None
         self._commits = self._follow()
         self._is_closed = False
 
     async def __aenter__(self) -> Self:
+        if self._response:
+            raise RuntimeError("The watch is already open.")
+        self._commits, self._is_closed = self._follow(), False
         self._response = await self._connect()
         return self
 
     async def __aexit__(self, *_: object) -> None:
         self._is_closed = True
         await self._commits.aclose()
-        if self._response:
-            await self._response.aclose()
+        await self._disconnect()
 
     def __aiter__(self) -> Self:
         return self
 
     async def __anext__(self) -> Commit:
+        if self._is_closed:
+            raise RuntimeError("The watch is closed. Iterate inside its with block.")
         try:
             return await anext(self._commits)
         except BaseException:  # a timeout or an interrupt ends the generator, but not the watch
             self._commits = self._follow()
             raise
 
-    async def _connect(self) -> httpx.Response:
+    async def _connect(self) -> Response:
         query = self._bounds.query() | {"progress": duration(_PROGRESS_SECONDS)}
         if self._position is not None:
             query["after"] = self._position
-        request = dataclasses.replace(
-            get("/v1/watch", query), is_stream=True, timeout=3 * _PROGRESS_SECONDS
-        )
+        elif self._has_snapshot:
+            query["snapshot"] = "true"
+        request = get("/v1/watch", query)
+        request.is_stream, request.timeout = True, 3 * _PROGRESS_SECONDS
         response = await self._transport.send(request)
-        self._store = response.headers["Varve-Store-Id"]
-        if self._position is None:
-            self._position = f"{self._store}-{response.headers['Varve-Durable-Revision']}"
+        self._store = response.headers["varve-store-id"]
+        if self._position is None and not self._has_snapshot:
+            self._position = f"{self._store}-{response.headers['varve-durable-revision']}"
         return response
+
+    async def _disconnect(self) -> None:
+        response, self._response = self._response, None
+        if response and response.stream:
+            await response.stream.aclose()
 
     async def _follow(self) -> AsyncGenerator[Commit, None]:
         backoff = Backoff()
@@ -68,37 +81,52 @@ class Watch:
             parts: list[Json] = []
             try:
                 self._response = self._response or await self._connect()
-                async with aclosing(_events(self._response)) as events:
+                async with aclosing(self._events(self._response)) as events:
                     async for event in events:
                         if self._is_closed:
                             return
-                        if "progress" in event:
-                            self._position, backoff = (
-                                f"{self._store}-{event['progress']}",
-                                Backoff(),
-                            )
-                        elif "changes" in event:
-                            parts.append(event)
-                            if event.get("last", "part" not in event):
-                                self._position = f"{self._store}-{event['revision']}"
-                                yield commit_of(parts, self._position)
-                                parts, backoff = [], Backoff()
+                        if commit := self._take(event, parts):
+                            yield commit
+                        if "progress" in event or commit:
+                            backoff = Backoff()
             except UnavailableError as error:
                 if self._response:
                     self._transport.avoid()
                 await sleep(backoff.next(error) or 0)
             finally:
-                if self._response:
-                    await self._response.aclose()
-                self._response = None
+                await self._disconnect()
 
+    def _take(self, event: Json, parts: list[Json]) -> Commit | None:
+        """Returns the commit or the snapshot that an event completes, if any."""
+        if "entry" in event:
+            parts.append(event["entry"])
+        elif "snapshotEnd" in event:
+            self._position = position = f"{self._store}-{event['snapshotEnd']}"
+            entries, parts[:] = parts[:], []
+            return snapshot_of(self._bounds, entries, event["snapshotEnd"], position)
+        elif "progress" in event and self._position is not None:
+            self._position = f"{self._store}-{event['progress']}"
+        elif "changes" in event:
+            parts.append(event)
+            if event.get("last", "part" not in event):
+                self._position = position = f"{self._store}-{event['revision']}"
+                whole, parts[:] = parts[:], []
+                return commit_of(whole, position)
+        return None
 
-async def _events(response: httpx.Response) -> AsyncGenerator[Json, None]:
-    """Yields the lines of a stream, and raises an error at its end."""
-    rest = bytearray()
-    try:
+    async def _events(self, response: Response) -> AsyncGenerator[Json, None]:
+        """Yields the lines of a stream, and raises an error at its end."""
+        assert response.stream
         # The lines of httpx also end at U+2028 and other characters that a value may contain.
-        async for chunk in response.aiter_bytes():
+        chunks, rest = response.stream.aiter_bytes(), bytearray()
+        while True:
+            try:
+                with self._transport.waiting(response):
+                    chunk = await anext(chunks)
+            except (httpx.RequestError, StopAsyncIteration) as cause:
+                raise unavailable(
+                    "NO_RESPONSE", "The watch has ended.", may_have_run=False
+                ) from cause
             rest += chunk
             if b"\n" in chunk:
                 *lines, rest = rest.split(b"\n")
@@ -106,6 +134,3 @@ async def _events(response: httpx.Response) -> AsyncGenerator[Json, None]:
                     if "problem" in event:
                         raise of_problem(event["problem"]["status"], event["problem"])
                     yield event
-    except httpx.RequestError as cause:
-        raise unavailable("NO_RESPONSE", "The watch has broken.", may_have_run=False) from cause
-    raise unavailable("NO_RESPONSE", "The server has ended the watch.", may_have_run=False)

@@ -48,6 +48,39 @@ class Driver:
 
         return await self.client.transact(work)
 
+    async def append(self, prefix, value):
+        assert (await self.client.append(prefix, value)).startswith(prefix)
+
+    async def both(self, read):
+        """Reads through the client, and in a transaction."""
+        return [await read(self.client), await self.client.transact(read)]
+
+    async def newest(self, prefix, limit):
+        async def read(reader):
+            return [entry.text async for entry in reader.scan(prefix, reverse=True, limit=limit)]
+
+        return await self.both(read)
+
+    async def oldestOfNewest(self, prefix, limit):
+        return [texts[-1] for texts in await self.newest(prefix, limit)]
+
+    async def countKeys(self, prefix):
+        return await self.both(lambda reader: reader.count(prefix))
+
+    async def snapshot(self, prefix):
+        async with self.client.watch(prefix, snapshot=True) as watch:
+            commits = [await anext(watch)]
+            await self.client.append(prefix, "later")
+            commits.append(await anext(watch))
+        return [[change.entry.text for change in commit.changes] for commit in commits]
+
+    async def load(self, prefix, count):
+        writes = (varve.Put(f"{prefix}{n:04}", str(n)) for n in range(count))
+        return (await self.client.bulk_load(writes)).operations
+
+    async def deleteRange(self, prefix):
+        await self.client.delete_range(prefix)
+
     async def add(self, key, delta, times):
         for _ in range(times):
             outcome = await self.client.commit(varve.Add(key, int(delta)))

@@ -1,7 +1,7 @@
 // Makes the calls of scenarios.yaml, one JSON object on each line.
 
 import { createInterface } from 'node:readline';
-import { Client, type Configuration, type Lock, RejectedError, VarveError } from 'varve';
+import { Client, type Configuration, type Lock, RejectedError, type Transaction, VarveError } from 'varve';
 
 const client = new Client();
 let held: Lock;
@@ -21,6 +21,13 @@ async function repeat<T>(times: number, call: () => Promise<T>) {
   return last;
 }
 
+/** Reads through the client, and in a transaction. */
+async function both<T>(read: (reader: Client | Transaction) => Promise<T>) {
+  return [await read(client), await client.transact(read)];
+}
+
+const newest = (range: object) => both((reader) => all(reader.scan({ ...range, reverse: true }), (entry) => entry.text()));
+
 const calls: Record<string, (step: any) => unknown> = {
   get: async ({ key, at }) => (await client.get(key, { at }))?.text(),
   put: ({ key, value }) => client.put(key, value),
@@ -32,6 +39,23 @@ const calls: Record<string, (step: any) => unknown> = {
       tx.put(`${prefix}own`, '');
       return (await all(tx.scan({ prefix }), String)).length;
     }),
+  append: ({ prefix, value }) => client.append(prefix, value),
+  newest,
+  oldestOfNewest: async (range) => (await newest(range)).map((texts) => texts.at(-1)),
+  countKeys: (range) => both((reader) => reader.count(range)),
+  snapshot: async ({ prefix }) => {
+    const found = [];
+    for await (const { changes, isSnapshot } of await client.watch({ prefix, snapshot: true })) {
+      found.push(changes.map((change) => change.entry?.text()));
+      if (!isSnapshot) return found;
+      await client.append(prefix, 'later');
+    }
+  },
+  load: async ({ prefix, count }) => {
+    const writes = Array.from({ length: count }, (_, n) => ({ put: prefix + `${n}`.padStart(4, '0'), value: `${n}` }));
+    return (await client.bulkLoad(writes)).operations;
+  },
+  deleteRange: (range) => client.deleteRange(range),
   add: ({ key, delta, times }) =>
     repeat(times, async () => String((await client.commit([{ add: key, delta: BigInt(delta) }])).results[0])),
   increment: ({ key, workers, times }) => {
@@ -106,9 +130,9 @@ const calls: Record<string, (step: any) => unknown> = {
 
 const names: Record<string, string> = { RangeError: 'APPLICATION', Error: 'MISUSE', RejectedError: 'REJECTED' };
 for await (const line of createInterface({ input: process.stdin })) {
-  const step = JSON.parse(line);
+  const { call, ...step } = JSON.parse(line);
   try {
-    console.log(JSON.stringify({ result: (await calls[step.call]?.(step)) ?? null }));
+    console.log(JSON.stringify({ result: (await calls[call]?.(step)) ?? null }));
   } catch (error: any) {
     console.log(JSON.stringify({ error: error instanceof VarveError ? error.code : (names[error.name] ?? error.stack) }));
   }

@@ -85,6 +85,21 @@ jobsAreAppliedOnce:
   - {call: stopWorker}
   - {call: get, key: ~done, direct: true, result: "16"}
 
+# The Java client has these calls in other shapes, and does not retry a bulk load.
+aLedgerHasStatements:
+  - {except: JAVA}
+  - {call: append, prefix: ~lines/, value: first}
+  - {call: append, prefix: ~lines/, value: second}
+  - {call: append, prefix: ~lines/, value: third}
+  - {call: newest, prefix: ~lines/, limit: 2, result: [[third, second], [third, second]]}
+  - {call: countKeys, prefix: ~lines/, result: [3, 3]}
+  - {call: snapshot, prefix: ~lines/, result: [[first, second, third], [later]]}
+  - {call: load, prefix: ~many/, count: 2100, result: 2100}
+  - {call: history, key: ~many/2099, result: ["2099"]}
+  - {call: oldestOfNewest, prefix: ~many/, limit: 1500, result: ["600", "600"]}
+  - {call: deleteRange, prefix: ~many/}
+  - {call: countKeys, prefix: "~", result: [4, 4]}
+
 # In Java, the Spring Boot starter has live configuration.
 configurationReportsBack:
   - {except: JAVA}

@@ -42,7 +42,7 @@ final class ReleaseLabIT {
   private static final String IMAGE_NAME = "registry.example.com/release/varve";
   private static final String IMAGE = IMAGE_NAME + ':' + VERSION;
   private static final String WHEEL =
-      "varve-" + VERSION.replace("-SNAPSHOT", ".dev0") + "-py3-none-any.whl";
+      "varve_client-" + VERSION.replace("-SNAPSHOT", ".dev0") + "-py3-none-any.whl";
   private static final String NPM_ARCHIVE = "varve-npm-" + VERSION + ".tgz";
   private static final String SITE = "varve-site-" + VERSION;
   private static final String KEY = "publisher@example.com";

@@ -16,19 +16,24 @@ import org.springframework.util.FileSystemUtils;
 
 /** An empty project, in which the wheel or the npm archive of this build is installed. */
 public enum ClientProject {
-  PYTHON(
-      "python3 -c 'import httpx, hatchling'",
-      "python3 -m venv --system-site-packages venv && venv/bin/pip install --no-index ./*.whl"),
+  PYTHON("python", "python3 -c 'import httpx, hatchling, websockets'", inVenvOf("python3")),
+  NEWEST_PYTHON(
+      "python",
+      "\"$ROOT/target/python-newest/bin/python\" -c 'import httpx, websockets'",
+      inVenvOf("\"$ROOT/target/python-newest/bin/python\"")),
   TYPESCRIPT(
-      "node -e 'process.exit(parseInt(process.versions.node) < 24 ? 1 : 0)'",
-      "echo '{\"type\":\"module\"}' >package.json && npm install --offline --no-audit ./*.tgz");
+      "typescript",
+      "node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)'",
+      "echo '{\"type\":\"module\"}' >package.json && npm install --prefer-offline --no-audit ./*.tgz");
 
   private static final Path ROOT = Path.of("").toAbsolutePath();
 
+  private final String language;
   private final String probe;
   private final String installation;
 
-  ClientProject(String probe, String installation) {
+  ClientProject(String language, String probe, String installation) {
+    this.language = language;
     this.probe = probe;
     this.installation = installation;
   }
@@ -45,12 +50,12 @@ public enum ClientProject {
     }
     assumeThat(hasInterpreter).as(probe).isTrue();
     OncePerBuild.run(
-        "client-" + language(),
+        "client-" + directory().getFileName(),
         () -> {
           try {
             FileSystemUtils.deleteRecursively(directory());
             Files.createDirectories(directory());
-            run("\"$ROOT/packaging/clients\" . " + language() + " && " + installation, Map.of());
+            run("\"$ROOT/packaging/clients\" . " + language + " && " + installation, Map.of());
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }
@@ -59,11 +64,11 @@ public enum ClientProject {
   }
 
   public Path directory() {
-    return ROOT.resolve("target/clients").resolve(language());
+    return ROOT.resolve("target/clients").resolve(name().toLowerCase(Locale.ROOT));
   }
 
-  private String language() {
-    return name().toLowerCase(Locale.ROOT);
+  private static String inVenvOf(String python) {
+    return python + " -m venv --system-site-packages venv && venv/bin/pip install --no-index ./*.whl";
   }
 
   /** Returns a shell in the project. Its variable {@code ROOT} names the repository. */

@@ -78,9 +78,7 @@ final class ClientScenariosIT {
         if (written.has("call")) {
           ObjectNode step = resolve(written, prefix, named);
           Driver driver = step.has("direct") ? direct : client;
-          if (kind == Driver.Kind.JAVA) {
-            awaitFrames(client, proxy);
-          }
+          awaitFrames(client, proxy);
           int before = proxy.sentFrames();
           if (step.has("eventually")) {
             await().atMost(PATIENCE).untilAsserted(() -> run(driver, step));
@@ -91,7 +89,7 @@ final class ClientScenariosIT {
         }
       }
     }
-    assertThat(frames > 0).as("the steps have sent frames").isEqualTo(kind == Driver.Kind.JAVA);
+    assertThat(frames).as("the frames of the steps").isPositive();
   }
 
   /**
@@ -133,22 +131,24 @@ final class ClientScenariosIT {
     return reply.path("result");
   }
 
-  @Test
-  void python_survivesForksThreadsAndCanceledTasks() throws IOException {
-    assertThat(
-            run(ClientProject.PYTHON, "python -m unittest discover \"$ROOT/modules/python/tests\""))
+  @Tag("smoke")
+  @ParameterizedTest
+  @EnumSource(names = {"PYTHON", "NEWEST_PYTHON"})
+  void python_passesItsOwnTests(ClientProject project) throws IOException {
+    assertThat(run(project, "python -m unittest discover \"$ROOT/modules/python/tests\""))
         .containsPattern("Ran [1-9]\\d* tests");
   }
 
+  @Tag("smoke")
   @Test
-  void typescript_handlesSignalsAndNumbers_andHasItsTypes() throws IOException {
+  void typescript_passesItsOwnTests_andHasItsTypes() throws IOException {
     String script =
         """
         source="$ROOT/modules/typescript"
-        cp "$source/test/client.test.ts" "$ROOT/docs/examples/service/service.ts" .
+        cp "$source"/test/*.test.ts "$ROOT/docs/examples/service/service.ts" .
         "$source/node_modules/.bin/tsc" --noEmit --strict --module nodenext --target es2024 \\
-          --typeRoots "$source/node_modules/@types" --types node client.test.ts service.ts
-        node --test --test-reporter=tap client.test.ts
+          --typeRoots "$source/node_modules/@types" --types node ./*.test.ts service.ts
+        node --test --test-reporter=tap ./*.test.ts
         """;
     assertThat(run(ClientProject.TYPESCRIPT, script)).containsPattern("# pass [1-9]");
   }
@@ -157,12 +157,47 @@ final class ClientScenariosIT {
   @EnumSource(ClientProject.class)
   void readme_runs(ClientProject project) throws IOException {
     String script =
-        project == ClientProject.PYTHON
+        project != ClientProject.TYPESCRIPT
             ? "sed -n '/^```python/,/^```$/{/^```/!p}' \"$ROOT/modules/python/README.md\" | sed"
                 + " \"s,http://localhost:8080,$VARVE_URL,\" | python -"
             : "sed -n '/^```ts/,/^```$/{/^```/!p}' \"$ROOT/modules/typescript/README.md\" | sed"
                 + " \"s,http://localhost:8080,$VARVE_URL,\" >readme.ts; node readme.ts";
     assertThat(run(project, script)).contains("limit is 100");
+  }
+
+  /** The repository has the files of the working tree, so that a change counts before its commit. */
+  @ParameterizedTest
+  @EnumSource(names = {"PYTHON", "TYPESCRIPT"})
+  void package_installsFromAGitUrl_withItsLicense(ClientProject project, @TempDir Path outside)
+      throws IOException {
+    String repository =
+        """
+        git init -q "$OUTSIDE/varve"
+        (cd "$ROOT" && git ls-files -zco --exclude-standard modules/python modules/typescript .gitignore |
+          xargs -0 cp --parents -t "$OUTSIDE/varve")
+        cd "$OUTSIDE"
+        git -C varve add .
+        git -C varve -c user.name=test -c user.email=test@localhost commit -qm test
+        mkdir app && cd app
+        """;
+    String python =
+        """
+        pip install -q --no-index --no-build-isolation --no-deps --target . \\
+          "git+file://$OUTSIDE/varve#subdirectory=modules/python"
+        cmp varve_client-*.dist-info/licenses/LICENSE "$ROOT/LICENSE"
+        python -c 'import varve; print(varve.__file__, varve.Client().count("none/"))'
+        """;
+    String typescript =
+        """
+        echo '{"type":"module"}' >package.json
+        npm install --prefer-offline --no-audit "git+file://$OUTSIDE/varve#path:modules/typescript"
+        cmp node_modules/varve/LICENSE "$ROOT/LICENSE"
+        node -e 'import {Client} from "varve";
+          console.log(import.meta.resolve("varve"), await new Client().count({prefix: "none/"}))'
+        """;
+    String script = repository + (project == ClientProject.PYTHON ? python : typescript);
+    var variables = Map.of("VARVE_URL", uri.toString(), "OUTSIDE", outside.toString());
+    assertThat(project.installed().run(script, variables)).containsPattern("/app/\\S+ 0\n");
   }
 
   private String run(ClientProject project, String script) throws IOException {
