@@ -5,7 +5,6 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.backpressure.WriteAdmission.Admitted;
-import io.varve.backpressure.WriteAdmission.Policy;
 import io.varve.backpressure.WriteMonitorStats;
 import io.varve.backpressure.WriteRules.Alarm;
 import io.varve.jobs.WriteMonitor;
@@ -20,7 +19,7 @@ import java.util.function.ToLongFunction;
 public record StoreMeters(StoreManager sessions, WriteMonitor monitor) implements MeterBinder {
   private static final Set<Alarm> ALARMS = EnumSet.complementOf(EnumSet.of(Alarm.NONE));
   private static final int STOPPED = 2;
-  private static final double NANOS_PER_SECOND = 1e9;
+  private static final double MEGABYTE = 1 << 20;
 
   @Override
   public void bindTo(MeterRegistry registry) {
@@ -46,9 +45,9 @@ public record StoreMeters(StoreManager sessions, WriteMonitor monitor) implement
         .description(
             "0 if writes are admitted at once, 1 if they are delayed, 2 if some are refused")
         .register(registry);
-    Gauge.builder("varve.throttle", () -> ruling().delayNanos() / NANOS_PER_SECOND)
+    Gauge.builder("varve.throttle", this::secondsPerMegabyte)
         .baseUnit("seconds")
-        .description("Delay added to each write while compaction is behind")
+        .description("Delay for each MB written while compaction or prune is behind")
         .register(registry);
     Gauge.builder("varve.writes.stuck", this::stuck)
         .description("1 while a write to the commit log has exceeded the commit timeout")
@@ -77,15 +76,15 @@ public record StoreMeters(StoreManager sessions, WriteMonitor monitor) implement
   }
 
   private int stallState() {
-    Policy now = ruling();
-    if (now.admitted() != Admitted.ALL) {
+    if (monitor.stats().verdict().policy().admitted() != Admitted.ALL) {
       return STOPPED;
     }
-    return now.delayNanos() > 0 || monitor.stats().reading().isPruneBehind() ? 1 : 0;
+    return secondsPerMegabyte() > 0 ? 1 : 0;
   }
 
-  private Policy ruling() {
-    return monitor.stats().verdict().policy();
+  private double secondsPerMegabyte() {
+    long rate = monitor.maxBytesPerSecond();
+    return rate == Long.MAX_VALUE ? 0 : MEGABYTE / rate;
   }
 
   private int stuck() {

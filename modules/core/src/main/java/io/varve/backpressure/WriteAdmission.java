@@ -86,21 +86,15 @@ public final class WriteAdmission {
    * A decision on which writes are admitted, which holds until the next policy is set.
    *
    * @param refusal the error for the writes that are not admitted
-   * @param delayNanos how long each admitted write is delayed
    */
-  public record Policy(Admitted admitted, Supplier<StoreException> refusal, long delayNanos) {
-    /** Admits all writes without delay. */
-    public static final Policy OPEN = delayed(0);
-
-    /** Returns a policy that admits all writes after a delay. */
-    public static Policy delayed(long delayNanos) {
-      return new Policy(
-          Admitted.ALL,
-          () -> {
-            throw new IllegalStateException("A policy that admits all writes has no refusal.");
-          },
-          delayNanos);
-    }
+  public record Policy(Admitted admitted, Supplier<StoreException> refusal) {
+    /** Admits all writes. */
+    public static final Policy OPEN =
+        new Policy(
+            Admitted.ALL,
+            () -> {
+              throw new IllegalStateException("A policy that admits all writes has no refusal.");
+            });
 
     /** Whether puts, and possibly all writes, are refused because the disk is full. */
     public boolean isShortOfSpace() {
@@ -242,10 +236,7 @@ public final class WriteAdmission {
   private boolean isAdmitted(WriteSet writes, Coordination coordination, Period now) {
     Policy policy = now.policy;
     return switch (policy.admitted()) {
-      case ALL -> {
-        sleepNanos(policy.delayNanos());
-        yield now.isUnbounded() || now.tryReserve(writes.bytes() + coordination.addedBytes);
-      }
+      case ALL -> now.isUnbounded() || now.tryReserve(writes.bytes() + coordination.addedBytes);
       case DELETES -> {
         boolean fits =
             freesSpace(writes, coordination) || tryTakeFromReserve(writes, coordination, now);

@@ -3,7 +3,6 @@ package io.varve.backpressure;
 import io.varve.backpressure.WriteAdmission.Admitted;
 import io.varve.model.LimitErrors;
 import io.varve.model.history.RetentionPolicy;
-import java.time.Duration;
 
 /**
  * Decides which writes are admitted, by the free disk space and the state of the engine. Has no
@@ -42,8 +41,10 @@ public record WriteRules(
    * reserves of free space up to three.
    *
    * The engine. A read looks into each file at level 0, and compaction that is too far behind never
-   * catches up. Writers are therefore delayed, increasingly so as the backlog grows, and are
-   * finally refused. The thresholds of RocksDB's own stalls are set far higher, because such a
+   * catches up. The bytes written in a second are therefore limited, increasingly so as the backlog
+   * grows, and writers are finally refused. A delay for each commit would hardly slow the load that
+   * causes the backlog, and would nearly stop all small writers.
+   * The thresholds of RocksDB's own stalls are set far higher, because such a
    * stall would begin abruptly and would hold up the log. The delays hold a saturated store right at
    * a threshold, so the alarm ends only a fifth below that threshold.
    *
@@ -86,7 +87,10 @@ public record WriteRules(
   private static final long MAX_BYTES_PER_SECOND = 32L << 20;
   private static final long MIN_BYTES_PER_SECOND = 2L << 20;
 
-  private static final long LONGEST_DELAY_NANOS = Duration.ofMillis(100).toNanos();
+  /** The rate falls with this power of the room that is left before writes are refused. */
+  private static final int RATE_EXPONENT = 4;
+
+  private static final long LAST_BYTES_PER_SECOND = 32L << 10;
   private static final long STALL_RETRY_MS = 5_000;
 
   /** Returns the rules for these bounds on space, with the usual thresholds of the engine. */
@@ -178,14 +182,18 @@ public record WriteRules(
   }
 
   /**
-   * Returns how many bytes may be written in a second, or {@link Long#MAX_VALUE} if prune keeps up.
+   * Returns how many bytes may be written in a second, or {@link Long#MAX_VALUE} if prune and
+   * compaction keep up.
    */
   public long maxBytesPerSecond(Reading reading) {
-    if (!reading.isPruneBehind()) {
-      return WriteThrottle.UNLIMITED;
+    long rate = WriteThrottle.UNLIMITED;
+    if (reading.isPruneBehind()) {
+      long byPrune = MAX_BYTES_PER_SECOND * PRUNE_SLOW_BYTES / reading.pruneBacklogBytes();
+      rate = Math.max(MIN_BYTES_PER_SECOND, byPrune);
     }
-    long rate = MAX_BYTES_PER_SECOND * PRUNE_SLOW_BYTES / reading.pruneBacklogBytes();
-    return Math.max(MIN_BYTES_PER_SECOND, rate);
+    double stall = Math.min(1, stall(reading));
+    long byCompaction = Math.round(MAX_BYTES_PER_SECOND * Math.pow(1 - stall, RATE_EXPONENT));
+    return stall > 0 ? Math.min(rate, Math.max(LAST_BYTES_PER_SECOND, byCompaction)) : rate;
   }
 
   /**
@@ -244,11 +252,15 @@ public record WriteRules(
     return byBacklog(before, reading);
   }
 
+  /** Returns 0 while compaction keeps up, and 1 or more once writers are refused. */
+  private double stall(Reading reading) {
+    return Math.max(
+        share(reading.level0Files(), level0Slow, level0Stop),
+        share(reading.compactionBytes(), compactionSlowBytes, compactionStopBytes));
+  }
+
   private Verdict byBacklog(Verdict before, Reading reading) {
-    double stall =
-        Math.max(
-            share(reading.level0Files(), level0Slow, level0Stop),
-            share(reading.compactionBytes(), compactionSlowBytes, compactionStopBytes));
+    double stall = stall(reading);
     if (stall >= 1) {
       return new Verdict(
           Alarm.STALL,
@@ -256,18 +268,13 @@ public record WriteRules(
               Admitted.NONE,
               () ->
                   LimitErrors.compactionBehind(
-                      reading.level0Files(), reading.compactionBytes(), STALL_RETRY_MS),
-              0));
-    }
-    if (stall > 0) {
-      long delay = Math.round(stall * LONGEST_DELAY_NANOS);
-      return new Verdict(Alarm.STALL, WriteAdmission.Policy.delayed(delay));
+                      reading.level0Files(), reading.compactionBytes(), STALL_RETRY_MS)));
     }
     boolean isStillBehind =
         before.alarm() == Alarm.STALL
             && (threshold(reading.level0Files(), true) > level0Slow
                 || threshold(reading.compactionBytes(), true) > compactionSlowBytes);
-    return isStillBehind || reading.isPruneBehind()
+    return stall > 0 || isStillBehind || reading.isPruneBehind()
         ? new Verdict(Alarm.STALL, WriteAdmission.Policy.OPEN)
         : Verdict.OK;
   }
@@ -304,8 +311,8 @@ public record WriteRules(
         new WriteAdmission.Policy(
             admitted,
             () ->
-                LimitErrors.diskFull(reading.freeBytes(), claimedBytes(reading, reserve), reserve),
-            0));
+                LimitErrors.diskFull(
+                    reading.freeBytes(), claimedBytes(reading, reserve), reserve)));
   }
 
   private boolean isOverQuota(Verdict before, Reading reading) {
@@ -323,8 +330,7 @@ public record WriteRules(
                 LimitErrors.storeFull(
                     reading.storeBytes() + reading.pendingBytes(),
                     maxStoreBytes,
-                    (long) (maxStoreBytes * QUOTA_CLEARED)),
-            0));
+                    (long) (maxStoreBytes * QUOTA_CLEARED))));
   }
 
   /**

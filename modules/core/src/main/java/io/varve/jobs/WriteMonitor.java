@@ -273,6 +273,11 @@ public final class WriteMonitor implements Job<WriteMonitorStats> {
     return last.reading().freeBytes() - last.reserveBytes();
   }
 
+  /** The limit on the rate of writes as of the last run, or {@link Long#MAX_VALUE}. */
+  public long maxBytesPerSecond() {
+    return rules.maxBytesPerSecond(stats.reading());
+  }
+
   public WriteMonitorStats stats() {
     return stats;
   }

@@ -54,7 +54,7 @@ final class FolderSharesTest {
             flushed::containsKey);
     admission.setPolicy(
         new WriteAdmission.Policy(
-            WriteAdmission.Admitted.DELETES, () -> LimitErrors.storeFull(9, 9, 8), 0),
+            WriteAdmission.Admitted.DELETES, () -> LimitErrors.storeFull(9, 9, 8)),
         leftBytes());
     try {
       admission.admit(writes, jobs);

@@ -67,8 +67,7 @@ final class WriteAdmissionTest {
   }
 
   private void admit(Admitted admitted) {
-    admission.setPolicy(
-        new Policy(admitted, () -> LimitErrors.diskFull(1, 2, 3), 0), Long.MAX_VALUE);
+    admission.setPolicy(new Policy(admitted, () -> LimitErrors.diskFull(1, 2, 3)), Long.MAX_VALUE);
   }
 
   private void write(Consumer<WriteView> work) {
@@ -110,7 +109,7 @@ final class WriteAdmissionTest {
           }
           return LimitErrors.compactionBehind(1, 2, 3);
         };
-    admission.setPolicy(new Policy(Admitted.NONE, refusal, 0), Long.MAX_VALUE);
+    admission.setPolicy(new Policy(Admitted.NONE, refusal), Long.MAX_VALUE);
 
     manager.requireWritable();
     bulk(writer -> writer.put(KEY, VALUE));
@@ -161,13 +160,6 @@ final class WriteAdmissionTest {
 
     admission.setPolicy(Policy.OPEN, Long.MAX_VALUE);
     write(view -> view.delete(KEY));
-  }
-
-  @Test
-  void delayedWrites_areCommitted() {
-    admission.setPolicy(Policy.delayed(1), Long.MAX_VALUE);
-    write(view -> view.put(KEY, VALUE));
-    assertThat(manager.history(KEY, 10)).hasSize(1);
   }
 
   /** An owner of a range orders its commits under a lock, and waits for them outside that lock. */
@@ -221,7 +213,7 @@ final class WriteAdmissionTest {
     var full = new WriteAdmission();
     full.setPolicy(
         new WriteAdmission.Policy(
-            WriteAdmission.Admitted.DELETES, () -> LimitErrors.storeFull(9, 9, 8), 0),
+            WriteAdmission.Admitted.DELETES, () -> LimitErrors.storeFull(9, 9, 8)),
         1_200);
     var claim = new WriteAdmission.Coordination(12, true);
     var acknowledgment = new WriteAdmission.Coordination(0, true);

@@ -149,10 +149,13 @@ final class WriteRulesTest {
   @Test
   void compactionBacklog_delaysAndThenRefusesWrites() {
     assertThat(judge(new Reading(DISK, DISK, 0, 0, 10, 0, 100, 0))).isEqualTo(Verdict.OK);
-    long some = judge(new Reading(DISK, DISK, 0, 0, 11, 0, 0, 0)).policy().delayNanos();
-    long more = judge(new Reading(DISK, DISK, 0, 0, 11, 0, 190, 0)).policy().delayNanos();
-    assertThat(some).isPositive();
-    assertThat(more).isGreaterThan(some);
+    assertThat(rules.maxBytesPerSecond(new Reading(DISK, DISK, 0, 0, 10, 0, 100, 0)))
+        .isEqualTo(Long.MAX_VALUE);
+    assertThat(rules.maxBytesPerSecond(new Reading(DISK, DISK, 0, 0, 15, 0, 0, 0)))
+        .isEqualTo(2 << 20);
+    var farBehind = new Reading(DISK, DISK, 0, 0, 11, 0, 190, 0);
+    assertThat(rules.maxBytesPerSecond(farBehind)).isEqualTo(32 << 10);
+    assertThat(judge(farBehind).policy()).isEqualTo(WriteAdmission.Policy.OPEN);
     assertThat(verdict.alarm()).isEqualTo(Alarm.STALL);
     assertThat(verdict.policy().admitted()).isEqualTo(Admitted.ALL);
     assertThat(judge(new Reading(DISK, DISK, 0, 0, 20, 0, 0, 0)).policy().admitted())

@@ -148,8 +148,7 @@ final class ExpiredKeyDeleterTest {
   void storeThatRefusesWrites_failsTheRun() {
     putExpired("k", 1, 1, 1);
     var refusal = StoreErrors.unavailable("No writes.");
-    admission.setPolicy(
-        new WriteAdmission.Policy(WriteAdmission.Admitted.NONE, () -> refusal, 0), 0);
+    admission.setPolicy(new WriteAdmission.Policy(WriteAdmission.Admitted.NONE, () -> refusal), 0);
 
     assertThatThrownBy(expiry::expireOverdue).isSameAs(refusal);
   }

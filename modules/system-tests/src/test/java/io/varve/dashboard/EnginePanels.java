@@ -74,8 +74,8 @@ final class EnginePanels {
           .from(16.0 * (1 << 30), RED)
           .whenBad("More `varve.rocksdb.max-background-jobs`, a faster disk, or fewer writes."),
       lines("Write stall", SECONDS)
-          .shows("The delay added to each write, and the time RocksDB itself stalled, per second.")
-          .query("each write", "max(varve_throttle_seconds{$here})")
+          .shows("The delay added to each MB, and the time RocksDB itself stalled, per second.")
+          .query("each MB", "max(varve_throttle_seconds{$here})")
           .query(
               "refused, drawn as 100 ms", // the delay is 0 then
               "0.1 * max(floor(0.5 * varve_write_stall_state{$here})"

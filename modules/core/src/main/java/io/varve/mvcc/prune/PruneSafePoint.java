@@ -22,7 +22,8 @@ import java.util.function.Supplier;
  * points of the plan, and keeps the versions that the returned revisions need. Used by one
  * maintenance thread.
  */
-public record PruneSafePoint(StorageService storage, SnapshotRegistry snapshots, Supplier<RetentionPolicy> policy) {
+public record PruneSafePoint(
+    StorageService storage, SnapshotRegistry snapshots, Supplier<RetentionPolicy> policy) {
   public SafePoints current() {
     return snapshots.safePoints();
   }
