@@ -1,6 +1,7 @@
 package io.varve;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.security.TestCertificate;
@@ -11,6 +12,8 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -69,7 +72,12 @@ final class LauncherIT {
           .isZero();
       assertThat(run(THIS_JAVA, cache, url, link.toString(), "get", "a key"))
           .isEqualTo(new Result(0, "a value"));
+      assertThatCommandsGetACache(
+          directory.resolve("the caches/varve"), cache, url, link.toString());
       assertThatCommandsLoadLibrariesOnDemand(link.toString(), url);
+      String ofCheckout = "VARVE_CACHE_DIR=" + directory.resolve("of the checkout");
+      assertThatCommandsGetACache(
+          directory.resolve("of the checkout"), ofCheckout, url, SCRIPT.toString());
       // This one needs more than the jars of the client.
       assertThat(run(THIS_JAVA, cache, url, link.toString(), "backup", "file.tar").status())
           .isZero();
@@ -83,6 +91,41 @@ final class LauncherIT {
     assertThat(home.resolve("systemd/varve.service"))
         .content()
         .contains("ExecStart=/opt/varve/bin/varve serve\n");
+  }
+
+  /** The cache makes itself, and does so again once it is damaged. */
+  private void assertThatCommandsGetACache(Path root, String cache, String url, String varve)
+      throws Exception {
+    String[] get = {THIS_JAVA, cache, url, varve, "get", "a key"};
+    assertThat(run(get)).isEqualTo(new Result(0, "a value"));
+    Files.writeString(awaitCacheOfCommands(root, "").resolve("varve.aot"), "damaged");
+    String damaged = Files.readString(awaitCacheOfCommands(root, "").resolve("checksums")) + '\n';
+    Files.writeString(awaitCacheOfCommands(root, "").resolve("checksums"), damaged);
+    assertThat(run(get)).isEqualTo(new Result(0, "a value"));
+    assertThat(awaitCacheOfCommands(root, damaged).resolve("varve.aot").toFile().length())
+        .isGreaterThan(1 << 20);
+
+    String verbose = REQUIRE_CACHE + " -verbose:class";
+    assertThat(run(THIS_JAVA, cache, url, verbose, varve, "get", "a key").output())
+        .contains("picocli.CommandLine source: shared", "KeyCommands source: shared", "a value")
+        .doesNotContain("TransferCommands");
+  }
+
+  /** Returns the directory of a complete cache whose checksums are not the given ones. */
+  private static Path awaitCacheOfCommands(Path root, String oldChecksums) {
+    Callable<Optional<Path>> find =
+        () -> {
+          try (var caches = Files.newDirectoryStream(root, "commands-*")) {
+            Path only = caches.iterator().next();
+            return Optional.of(only)
+                .filter(_ -> !contentOf(only.resolve("checksums").toFile()).equals(oldChecksums));
+          }
+        };
+    return await()
+        .atMost(TRAINING_PATIENCE.multipliedBy(2))
+        .ignoreExceptions()
+        .until(find, Optional::isPresent)
+        .orElseThrow();
   }
 
   /** The script names the jars of the commands, so the script can miss a library. */
@@ -473,6 +516,9 @@ final class LauncherIT {
   /** Runs {@code env} with these variables and a command, outside of the checkout. */
   private Result run(String... arguments) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("env"));
+    if (Stream.of(arguments).noneMatch(argument -> argument.startsWith("XDG_CACHE_HOME="))) {
+      command.add("VARVE_CACHE_DIR="); // no cache in the home of whoever runs the tests
+    }
     command.addAll(List.of(arguments));
     Path output = directory.resolve("output");
     Process process =

@@ -59,25 +59,6 @@ import picocli.CommandLine.TypeConversionException;
       "6 instances need a restart."
     })
 public final class Cli {
-  private static final List<Class<?>> COMMANDS =
-      List.of(
-          KeyCommands.class,
-          RangeCommands.class,
-          DiskUsageCommand.class,
-          AuthorCommands.class,
-          RevertCommands.class,
-          TagCommands.class,
-          ApplyCommands.class,
-          EraseCommands.class,
-          TransferCommands.class,
-          LockCommands.class,
-          QueueCommands.class,
-          AccessCommands.class,
-          AdminCommands.class,
-          MemberCommands.class,
-          BackupCommands.class,
-          Cli.class);
-
   private static final String SERVE = "serve";
 
   /**
@@ -258,15 +239,71 @@ public final class Cli {
   }
 
   private static Stream<Method> commandMethods() {
-    return COMMANDS.stream().flatMap(group -> CommandLine.getCommandMethods(group, null).stream());
+    return methodsOf(
+        Stream.of(
+            KeyCommands.class,
+            RangeCommands.class,
+            DiskUsageCommand.class,
+            AuthorCommands.class,
+            RevertCommands.class,
+            TagCommands.class,
+            ApplyCommands.class,
+            EraseCommands.class,
+            TransferCommands.class,
+            LockCommands.class,
+            QueueCommands.class,
+            AccessCommands.class,
+            AdminCommands.class,
+            MemberCommands.class,
+            BackupCommands.class,
+            Cli.class));
   }
 
-  /**
-   * Returns the command with this name, or an empty list. The search stops at the first match, so
-   * the annotations of later classes are not read.
-   */
+  private static Stream<Method> methodsOf(Stream<Class<?>> groups) {
+    return groups.flatMap(group -> CommandLine.getCommandMethods(group, null).stream());
+  }
+
+  /** Returns the commands among which a name is, so that the other classes are not loaded. */
+  private static Stream<Method> commandsNear(String name) {
+    Class<?> group =
+        switch (name) {
+          case "get", "put", "del", "delete", "history" -> KeyCommands.class;
+          case "ls", "complete-key", "scan", "watch" -> RangeCommands.class;
+          case "du" -> DiskUsageCommand.class;
+          case "log", "blame" -> AuthorCommands.class;
+          case "diff", "revert", "show" -> RevertCommands.class;
+          case "tag", "tags" -> TagCommands.class;
+          case "apply", "instances" -> ApplyCommands.class;
+          case "erase", "erasures" -> EraseCommands.class;
+          case "export", "import" -> TransferCommands.class;
+          case "lock", "elect" -> LockCommands.class;
+          case "locks", "queues", "queue" -> QueueCommands.class;
+          case "login", "logout", "whoami", "access" -> AccessCommands.class;
+          case "status",
+              "prune",
+              "drop-idempotency-keys",
+              "top",
+              "txn",
+              "checkpoint",
+              "verify",
+              "hold",
+              "mirrors" ->
+              AdminCommands.class;
+          case "member" -> MemberCommands.class;
+          case "backup", "restore" -> BackupCommands.class;
+          default -> Cli.class;
+        };
+    return methodsOf(Stream.of(group));
+  }
+
+  /** Returns the command with this name, or an empty list. */
   private static List<Method> commandNamed(String name) {
-    return commandMethods()
+    List<Method> near = withName(commandsNear(name), name);
+    return near.isEmpty() && !name.startsWith("-") ? withName(commandMethods(), name) : near;
+  }
+
+  private static List<Method> withName(Stream<Method> commands, String name) {
+    return commands
         .filter(method -> names(method.getAnnotation(Command.class)).anyMatch(name::equals))
         .limit(1)
         .toList();

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -139,7 +140,7 @@ final class CommandContext implements AutoCloseable {
       var tls = new TlsFiles(authorities, certificate, privateKey);
       connection =
           ConnectionSettings.of(
-              url, tokenFile, tls, profile, shell.environment(), Cli.usersClock());
+              url, tokenFile, tls, profile, shell.environment(), Clock.systemUTC());
     }
     return connection;
   }

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,7 @@ final class ContendedKeys {
     this.maxWait =
         Collections.min(
             List.of(
-                settings.requestTimeout().dividedBy(2),
+                Duration.ofNanos(TimeUnit.NANOSECONDS.convert(settings.requestTimeout()) / 2),
                 settings.conflictRetry().totalTime(),
                 MEMORY));
   }

@@ -130,7 +130,7 @@ public record ConnectionSettings(
   }
 
   boolean isSignedIn() {
-    return !hasCredentials() && login().exists();
+    return !hasCredentials() && Files.isDirectory(logins) && login().exists();
   }
 
   /** Returns the token to send now, or null. */

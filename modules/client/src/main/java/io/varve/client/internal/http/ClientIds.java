@@ -36,7 +36,7 @@ final class ClientIds {
 
   private static final Duration MAX_TTL = Duration.ofDays(1);
 
-  private final Call request;
+  private final Duration retries;
   private final LongSupplier nanoTime;
 
   /**
@@ -54,11 +54,14 @@ final class ClientIds {
 
   /** Creates a manager that requests ids which stay valid through all retries of a call. */
   ClientIds(RetryPolicy retry, Duration requestTimeout, LongSupplier nanoTime) {
-    Duration retries = atMost(retry.totalTime()).plus(atMost(requestTimeout));
-    Duration ttl = Collections.max(List.of(MIN_TTL, retries.multipliedBy(3)));
-    this.request =
-        Call.of("POST", "/v1/clients", Call.Kind.SAFE).json(RequestJson.member("ttl", ttl));
+    this.retries = atMost(retry.totalTime()).plus(atMost(requestTimeout));
     this.nanoTime = nanoTime;
+  }
+
+  /** Is built when it is needed, so that a program which only reads starts no JSON mapper. */
+  private Call request() {
+    Duration ttl = Collections.max(List.of(MIN_TTL, retries.plus(retries).plus(retries)));
+    return Call.of("POST", "/v1/clients", Call.Kind.SAFE).json(RequestJson.member("ttl", ttl));
   }
 
   private static Duration atMost(Duration time) {
@@ -177,7 +180,7 @@ final class ClientIds {
   private ClientId fetch(Function<Call, Response> send, CompletableFuture<ClientId> result) {
     try {
       long askedNanos = nanoTime.getAsLong();
-      Response response = send.apply(request);
+      Response response = send.apply(request());
       ClientId client =
           response.read(
               json ->
@@ -205,9 +208,9 @@ final class ClientIds {
       return asked.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw TransportFailures.interrupted(request.name(), e);
+      throw TransportFailures.interrupted(request().name(), e);
     } catch (TimeoutException e) {
-      throw TransportFailures.of(request.name(), e);
+      throw TransportFailures.of(request().name(), e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof VarveException failure
           && failure.isTransient()

@@ -1,0 +1,13 @@
+package io.varve.cli;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import org.junit.jupiter.api.Test;
+
+/** If the training fails, the launcher says nothing, and every command starts slowly. */
+final class CommandTrainingTest {
+  @Test
+  void fixedResponse_satisfiesEveryCommand() {
+    assertThatCode(CommandTraining::main).doesNotThrowAnyException();
+  }
+}
