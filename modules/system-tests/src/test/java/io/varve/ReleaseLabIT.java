@@ -133,7 +133,7 @@ final class ReleaseLabIT {
   @Test
   void wheel_installsAWorkingClient() throws Exception {
     String python = Program.find("target/python/bin/python3", "python3");
-    // The packages of that Python provide httpx.
+    // The packages of that Python provide httpx and websockets.
     run(python, "-m", "venv", "--system-site-packages", "venv");
     run("venv/bin/pip", "install", "--no-index", file(WHEEL));
     String program =
@@ -151,7 +151,7 @@ final class ReleaseLabIT {
     String node = Program.find("target/node/bin/node", "node");
     String npm = Program.find("target/node/bin/npm", "npm");
     Files.writeString(home.resolve("package.json"), "{}");
-    run(node, npm, "install", "--offline", "--no-audit", file(NPM_ARCHIVE));
+    run(node, npm, "install", "--prefer-offline", "--no-audit", file(NPM_ARCHIVE));
     String program =
         """
         import { Client } from 'varve';

@@ -24,7 +24,8 @@ public enum ClientProject {
   TYPESCRIPT(
       "typescript",
       "node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)'",
-      "echo '{\"type\":\"module\"}' >package.json && npm install --prefer-offline --no-audit ./*.tgz");
+      "echo '{\"type\":\"module\"}' >package.json && npm install --prefer-offline --no-audit"
+          + " ./*.tgz");
 
   private static final Path ROOT = Path.of("").toAbsolutePath();
 
@@ -68,7 +69,8 @@ public enum ClientProject {
   }
 
   private static String inVenvOf(String python) {
-    return python + " -m venv --system-site-packages venv && venv/bin/pip install --no-index ./*.whl";
+    return python
+        + " -m venv --system-site-packages venv && venv/bin/pip install --no-index ./*.whl";
   }
 
   /** Returns a shell in the project. Its variable {@code ROOT} names the repository. */

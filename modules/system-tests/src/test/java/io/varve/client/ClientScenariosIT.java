@@ -165,7 +165,9 @@ final class ClientScenariosIT {
     assertThat(run(project, script)).contains("limit is 100");
   }
 
-  /** The repository has the files of the working tree, so that a change counts before its commit. */
+  /**
+   * The repository has the files of the working tree, so that a change counts before its commit.
+   */
   @ParameterizedTest
   @EnumSource(names = {"PYTHON", "TYPESCRIPT"})
   void package_installsFromAGitUrl_withItsLicense(ClientProject project, @TempDir Path outside)
