@@ -9,7 +9,7 @@ from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 REPLACEMENTS = {
     r"\basync (def|with|for)\b": r"\1",
     r"\bawait ": "",
-    r"\bAwaitable\[(\w+)\](?: \| \1\b)?": r"\1",
+    r"\bAwaitable\[(\w+)\]": r"\1",
     r" \| AsyncIterable\[.*?\]|\bAsyncIterable, ": "",
     r"\bAwaitable, ": "",
     r"\bAsync(Client|Generator|Iterator|ExitStack)\b": r"\1",

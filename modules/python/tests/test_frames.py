@@ -107,7 +107,7 @@ class BlockingTest(unittest.TestCase):
     def test_handler_of_a_signal_can_call_while_its_thread_waits(self):
         def handle(*_):
             self.relay.passes = lambda _: True
-            raise LookupError(client.put(self.key, "handled"))
+            raise TimeoutError(client.put(self.key, "handled"))
 
         def interrupt():
             self.relay.has_held.wait(PATIENCE)
@@ -117,7 +117,7 @@ class BlockingTest(unittest.TestCase):
         self.addCleanup(signal.signal, signal.SIGUSR1, signal.signal(signal.SIGUSR1, handle))
         self.relay.passes = lambda _: False
         self.threads.submit(interrupt)
-        self.assertRaises(LookupError, client.get, self.key)
+        self.assertRaises(TimeoutError, client.get, self.key)
         self.assertEqual(client.get(self.key).text, "handled")
 
     def test_write_without_a_response_has_an_unknown_outcome(self):

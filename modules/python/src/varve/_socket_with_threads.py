@@ -146,7 +146,7 @@ class Socket:
     def _fail(self, error: BaseException) -> None:
         """Closes the socket. After an interrupt too, it is unknown which bytes have passed."""
         self.close(f"has not responded ({type(error).__name__})")
-        if not isinstance(error, OSError | LookupError):
+        if not (isinstance(error, OSError) and error.errno):  # as from the handler of a signal
             raise error
 
     def _disconnect(self) -> None:

@@ -5,7 +5,7 @@ import contextlib
 import inspect
 import logging
 from collections.abc import AsyncIterable, AsyncIterator, Awaitable, Callable, Iterable
-from typing import TypeVar
+from typing import TypeVar, cast
 
 from ._callbacks import finished
 
@@ -84,9 +84,9 @@ async def failure_of(work: Callable[[], Awaitable[object]]) -> BaseException | N
     return failure
 
 
-async def result_of(returned: Awaitable[T] | T) -> T:
+async def result_of(returned: Awaitable[T] | object) -> T:
     """Returns the result of an application's function, which may or may not be async."""
-    return finished(await returned if inspect.isawaitable(returned) else returned)
+    return cast(T, finished(await returned if inspect.isawaitable(returned) else returned))
 
 
 async def each_of(items: Iterable[T] | AsyncIterable[T]) -> AsyncIterator[T]:

@@ -234,7 +234,7 @@ class Client:
 
     async def transact(
         self,
-        work: Callable[[Transaction], Awaitable[T] | T],
+        work: Callable[[Transaction], Awaitable[T]],
         *,
         timeout: Duration | None = None,
         message: str | None = None,

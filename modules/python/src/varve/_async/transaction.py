@@ -245,7 +245,7 @@ def require_no_transaction(transport: Transport) -> None:
 
 async def transact(
     transport: Transport,
-    work: Callable[[Transaction], Awaitable[T] | T],
+    work: Callable[[Transaction], Awaitable[T]],
     timeout: Duration | None = None,
     message: str | None = None,
 ) -> T:
@@ -257,7 +257,7 @@ async def transact(
         transaction = Transaction(transport, options, turn)
         outer = _current.set((*_current.get(), transaction))
         try:
-            result = await result_of(work(transaction))
+            result: T = await result_of(work(transaction))
             await transaction._commit(message)
             return result
         except Exception:

@@ -21,6 +21,7 @@ final class VersionCommandTest {
           "modules/core/pom.xml",
           "samples/accounts/pom.xml",
           "helm/varve/Chart.yaml",
+          "package.json",
           "modules/typescript/package.json",
           "modules/typescript/package-lock.json",
           "docs/examples/service/pom.xml",

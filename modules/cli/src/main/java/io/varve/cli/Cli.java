@@ -26,6 +26,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -232,6 +233,11 @@ public final class Cli {
     root.setExecutionExceptionHandler((e, _, parsed) -> failed(e, context, parsed));
     root.setExecutionStrategy(Cli::execute);
     return root.execute(arguments);
+  }
+
+  /** Returns a clock for instants alone, which need not load the rules of a time zone. */
+  static Clock utcClock() {
+    return Clock.system(ZoneOffset.UTC);
   }
 
   static Clock usersClock() {

@@ -22,7 +22,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -140,7 +139,7 @@ final class CommandContext implements AutoCloseable {
       var tls = new TlsFiles(authorities, certificate, privateKey);
       connection =
           ConnectionSettings.of(
-              url, tokenFile, tls, profile, shell.environment(), Clock.systemUTC());
+              url, tokenFile, tls, profile, shell.environment(), Cli.utcClock());
     }
     return connection;
   }

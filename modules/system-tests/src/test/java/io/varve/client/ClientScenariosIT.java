@@ -146,7 +146,7 @@ final class ClientScenariosIT {
         """
         source="$ROOT/modules/typescript"
         cp "$source"/test/*.test.ts "$ROOT/docs/examples/service/service.ts" .
-        "$source/node_modules/.bin/tsc" --noEmit --strict --module nodenext --target es2024 \\
+        "$source/node_modules/.bin/tsc" --noEmit --strict --module nodenext --target esnext \\
           --typeRoots "$source/node_modules/@types" --types node ./*.test.ts service.ts
         node --test --test-reporter=tap ./*.test.ts
         """;
@@ -175,7 +175,7 @@ final class ClientScenariosIT {
     String repository =
         """
         git init -q "$OUTSIDE/varve"
-        (cd "$ROOT" && git ls-files -zco --exclude-standard modules/python modules/typescript .gitignore |
+        (cd "$ROOT" && git ls-files -zco --exclude-standard modules/python modules/typescript .gitignore package.json LICENSE |
           xargs -0 cp --parents -t "$OUTSIDE/varve")
         cd "$OUTSIDE"
         git -C varve add .
@@ -192,8 +192,9 @@ final class ClientScenariosIT {
     String typescript =
         """
         echo '{"type":"module"}' >package.json
-        npm install --prefer-offline --no-audit "git+file://$OUTSIDE/varve#path:modules/typescript"
+        npm install --prefer-offline --no-audit "git+file://$OUTSIDE/varve"
         cmp node_modules/varve/LICENSE "$ROOT/LICENSE"
+        cmp "$ROOT/target/clients/typescript/node_modules/varve/LICENSE" "$ROOT/LICENSE"
         node -e 'import {Client} from "varve";
           console.log(import.meta.resolve("varve"), await new Client().count({prefix: "none/"}))'
         """;
