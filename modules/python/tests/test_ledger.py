@@ -46,6 +46,14 @@ class LedgerTest(unittest.TestCase):
         self.assertEqual(self.client.get(self.key, at=version.time.isoformat()).text, "old")
         self.assertIsNone(self.client.get(self.key, at="2020-01-05T11:03:00Z"))
 
+    def test_scan_that_would_miss_an_appended_key_is_refused(self):
+        def work(transaction):
+            transaction.append(self.key + "lines/", "")
+            self.assertEqual(list(transaction.scan(self.key + "other/")), [])
+            list(transaction.scan(self.key))
+
+        self.assertRaisesRegex(RuntimeError, "no name", self.client.transact, work)
+
     def test_tags_name_a_state(self):
         first = self.client.put(self.key + "a", "good")
         self.client.put(self.key + "a", "bad")

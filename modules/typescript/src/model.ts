@@ -381,6 +381,12 @@ export class Bounds {
     return this.#end.length > 0 && compare(this.#end, this.#start) <= 0;
   }
 
+  contains(key: Uint8Array): boolean {
+    return (
+      compare(this.#start, key) <= 0 && (this.#end.length === 0 || compare(key, this.#end) < 0)
+    );
+  }
+
   /** Returns what a scan has left after `key`. */
   after(key: Key, reverse?: boolean): Bounds {
     if (reverse) return new Bounds({ start: this.#start, end: key });

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { checkOptions, finished, RANGE } from './checks.ts';
 import { ConflictError, UnavailableError, VarveError } from './errors.ts';
-import { duration, type Json, toUrl } from './json.ts';
+import { duration, type Json, toBytes, toUrl } from './json.ts';
 import { post, type Request, withMessage } from './messages.ts';
 import {
   Bounds,
@@ -19,6 +19,8 @@ import type { Transport } from './transport.ts';
 
 const CONFLICT_MS = 60_000;
 const PAGE_ENTRIES = 1000;
+/** Where an appended key sorts until its commit. */
+const PENDING_REVISION = toBytes('9999999999999999-');
 const ENDED = /^(TRANSACTION_(EXPIRED|FINISHED|NOT_FOUND)|WRONG_STEP)$/;
 
 const current = new AsyncLocalStorage<Transaction[]>();
@@ -42,6 +44,7 @@ export class Transaction {
   #id = '';
   #steps = 0;
   #buffer: Json[] = [];
+  readonly #unnamed: Uint8Array[] = [];
   readonly #fences: Fence[] = [];
   readonly #releases = new Map<string, () => Promise<void>>();
   #runningReads = 0;
@@ -63,10 +66,13 @@ export class Transaction {
     return entry ? new Entry(entry) : undefined;
   }
 
-  /** Yields entries as `Client.scan` does, but none that this transaction has appended. */
+  /** Yields entries as `Client.scan` does. Throws if it would miss an appended key. */
   async *scan(options: Range & { reverse?: boolean; limit?: number } = {}): AsyncGenerator<Entry> {
     checkOptions(options, ...RANGE, 'reverse', 'limit');
     const { reverse } = options;
+    if (this.#unnamed.some((key) => new Bounds(options).contains(key))) {
+      throw new Error('An appended key has no name before the commit. Scan first.');
+    }
     for (
       let [bounds, left] = [new Bounds(options), options.limit ?? Infinity];
       left > 0 && !bounds.isEmpty;
@@ -97,6 +103,7 @@ export class Transaction {
   append(prefix: Key, value: Value, options: { ttlMs?: number } = {}): void {
     checkOptions(options, 'ttlMs');
     this.write(operationJson({ append: prefix, value, ttlMs: options.ttlMs }));
+    this.#unnamed.push(Buffer.concat([toBytes(prefix), PENDING_REVISION]));
   }
 
   /** Deletes a range. To prevent accidents, it needs a bound, and no bound may be empty. */

@@ -164,6 +164,19 @@ test('money, dates and plain instances stay as they are', async () => {
   );
 });
 
+test('a scan that would miss an appended key is refused', async () => {
+  using client = new Client();
+  const prefix = newKey();
+
+  const statement = client.transact(async (transaction) => {
+    transaction.append(`${prefix}lines/`, '');
+    assert.deepEqual(await Array.fromAsync(transaction.scan({ prefix: `${prefix}other/` })), []);
+    await Array.fromAsync(transaction.scan({ prefix }));
+  });
+
+  await assert.rejects(statement, /no name/);
+});
+
 test('tags name a state', async () => {
   using client = new Client();
   const prefix = newKey();

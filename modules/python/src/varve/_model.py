@@ -134,6 +134,9 @@ class Bounds:
     def is_empty(self) -> bool:
         return b"" < self.end <= self.start
 
+    def contains(self, key: bytes) -> bool:
+        return self.start <= key and not b"" < self.end <= key
+
     def after(self, key: Key, reverse: bool) -> "Bounds":
         """Returns what a scan has left after `key`."""
         data = to_bytes(key)

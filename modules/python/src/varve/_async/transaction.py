@@ -20,6 +20,7 @@ from .._model import (
     entry_of,
     key_of,
     scan_limit,
+    to_bytes,
     to_url,
 )
 from .._operations import (
@@ -44,6 +45,7 @@ T = TypeVar("T")
 
 _CONFLICT_SECONDS = 60
 _PAGE_ENTRIES = 1000
+_PENDING_REVISION = b"9999999999999999-"  # where an appended key sorts until its commit
 _ENDED = ("TRANSACTION_EXPIRED", "TRANSACTION_FINISHED", "TRANSACTION_NOT_FOUND", "WRONG_STEP")
 
 _current: ContextVar[tuple["Transaction", ...]] = ContextVar("transactions", default=())
@@ -65,6 +67,7 @@ class Transaction:
         self._is_open = True
         self._failure: VarveError | None = None
         self._mutex = Mutex()
+        self._unnamed: set[bytes] = set()
         self._fences: list[Fence] = []
         self._releases: dict[str, Callable[[], Awaitable[None]]] = {}
 
@@ -82,8 +85,10 @@ class Transaction:
         reverse: bool = False,
         limit: int | None = None,
     ) -> AsyncIterator[Entry]:
-        """Yields entries as `Client.scan` does, but none that this transaction has appended."""
+        """Yields entries as `Client.scan` does. Raises if it would miss an appended key."""
         bounds, left = Bounds.of(prefix, start, end), scan_limit(limit)
+        if any(map(bounds.contains, self._unnamed)):
+            raise RuntimeError("An appended key has no name before the commit. Scan first.")
         while left and not bounds.is_empty():
             scan = bounds.json() | {"limit": min(left, _PAGE_ENTRIES), "reverse": bool(reverse)}
             page = (await self._read({"scan": scan}))["scan"]
@@ -108,6 +113,7 @@ class Transaction:
     def append(self, prefix: Key, value: Value, *, ttl: Duration | None = None) -> None:
         """Writes a new key with a prefix. The key has no name before the commit."""
         self._run(Append(prefix, value, ttl))
+        self._unnamed.add(to_bytes(prefix) + _PENDING_REVISION)
 
     def delete(self, key: Key) -> None:
         """Deletes a key, if the key exists."""
