@@ -22,6 +22,7 @@ final class FuzzBodies {
           "{\"success\":[{\"put\":{\"key\":{\"base64\":\"/wAB\"},\"value\":{\"base64\":\"AAD/\"}}},"
               + "{\"scan\":{\"start\":\"f/\",\"end\":\"f0\"}},{\"get\":{\"key\":{\"base64\":\"/wAB\"}}}]}",
           "{\"success\":[{\"add\":{\"key\":\"f/n\",\"delta\":9223372036854775807}}]}",
+          "{\"success\":[{\"increment\":{\"key\":\"f/n\",\"deltaText\":\"-5\"}}]}",
           "{\"compare\":[{\"range\":{\"prefix\":\"f/\"},\"count\":{\"lt\":5}},{\"range\":{\"start\":\"f/a\"},"
               + "\"unchangedSince\":3}],\"success\":[{\"count\":{\"end\":\"g\"}},{\"pop\":{\"prefix\":\"f/\","
               + "\"limit\":2}}],\"failure\":[{\"pop\":{\"all\":true}},{\"touch\":{\"key\":\"f/1\",\"ttl\":\"PT1H\"}}]}",

@@ -50,7 +50,7 @@ record BatchController(
   @io.swagger.v3.oas.annotations.Operation(
       summary = "Write many keys",
       description =
-          "Applies puts, deletes and range deletes in one commit, without"
+          "Applies puts, increments, deletes and range deletes in one commit, without"
               + " conditions. If several operations concern the same key, the last"
               + " operation takes effect.")
   @Idempotent
@@ -96,7 +96,7 @@ record BatchController(
       if (!operation.isBlindWrite()) {
         throw StoreErrors.malformed(
             "operations[" + i + "]",
-            "A batch takes put, delete and deleteRange. Send other operations to "
+            "A batch takes put, increment, delete and deleteRange. Send other operations to "
                 + TxnController.PATH
                 + ".");
       }
@@ -106,7 +106,7 @@ record BatchController(
 
   @Schema(description = "Writes to apply in one commit.")
   record BatchRequest(
-      @Doc("Puts, deletes and range deletes, in order.") @JsonDeserialize(as = OperationList.class)
+      @Doc("Puts, increments, deletes and range deletes, in order.") @JsonDeserialize(as = OperationList.class)
           @Nullable List<@Nullable OperationJson> operations,
       @Doc(
               "A label for the commit. Other clients see the label when they conflict with this"

@@ -98,7 +98,7 @@ public final class OperationList extends SequentialList<@Nullable OperationJson>
   private static OperationJson of(
       @Nullable KeyJson get, @Nullable PutJson put, @Nullable KeyJson delete) {
     return new OperationJson(
-        get, put, delete, null, null, null, null, null, null, null, null, null);
+        get, put, delete, null, null, null, null, null, null, null, null, null, null);
   }
 
   private static void write(int tag, @Nullable OperationJson operation, DataOutput out)

@@ -21,6 +21,7 @@ public record ResultJson(
     @Doc("The result of a delete.") @Nullable DeleteResult delete,
     @Doc("The result of a scan.") @Nullable ScanResult scan,
     @Doc("The result of an add.") @Nullable AddResult add,
+    @Doc("The result of an increment.") @Nullable IncrementResult increment,
     @Doc("The result of a count.") @Nullable CountResult count,
     @Doc("The result of a pop.") @Nullable PopResult pop,
     @Doc("The result of a range delete.") @Nullable DeleteRangeResult deleteRange,
@@ -70,6 +71,7 @@ public record ResultJson(
         yield of(new ScanResult(entries, scanned.more() ? true : null));
       }
       case OperationResult.Added added -> of(AddResult.of(added.sum()));
+      case OperationResult.Incremented _ -> of(new IncrementResult());
       case OperationResult.Counted counted -> of(new CountResult(counted.keys()));
       case OperationResult.Touched touched -> of(new TouchResult(touched.existed()));
       case OperationResult.RangeDeleted deleted ->
@@ -95,6 +97,7 @@ public record ResultJson(
         result instanceof DeleteResult it ? it : null,
         result instanceof ScanResult it ? it : null,
         result instanceof AddResult it ? it : null,
+        result instanceof IncrementResult it ? it : null,
         result instanceof CountResult it ? it : null,
         result instanceof PopResult it ? it : null,
         result instanceof DeleteRangeResult it ? it : null,
@@ -119,6 +122,9 @@ public record ResultJson(
           @Nullable GeneratedKeyJson key) {
     static final PutResult BUFFERED = new PutResult(null, true, null);
   }
+
+  @Schema(type = "object", description = "The result of an increment, which is empty.")
+  record IncrementResult() {}
 
   @Schema(description = "The result of a touch.")
   record TouchResult(@Doc("Whether the key existed.") boolean touched) {}

@@ -208,6 +208,10 @@ public record TxnRequest(
       @Doc("Read a range.") @Nullable ScanJson scan,
       @Doc("Add to a decimal integer in UTF-8. A key that does not exist counts as 0.")
           @Nullable AddJson add,
+      @Doc(
+              "Add like `add`, but at the commit and without returning the sum, so that other writes"
+                  + " of the key cause no conflict.")
+          @Nullable IncrementJson increment,
       @Doc("Count the keys of a range.") @Nullable RangeJson count,
       @Doc("Read the first entries of a range and delete them.") @Nullable PopJson pop,
       @Doc("Delete all keys of a range.") @Nullable DeleteRangeJson deleteRange,
@@ -228,13 +232,14 @@ public record TxnRequest(
     Operation toOperation(String field, WebLimits limits, InstantSource clock) {
       requireOne(
           field,
-          "get, put, delete, scan, add, count, pop, deleteRange, touch, enqueue, acknowledge and"
-              + " fence",
+          "get, put, delete, scan, add, increment, count, pop, deleteRange, touch, enqueue,"
+              + " acknowledge and fence",
           get,
           put,
           delete,
           scan,
           add,
+          increment,
           count,
           pop,
           deleteRange,
@@ -268,6 +273,9 @@ public record TxnRequest(
       }
       if (add != null) {
         return add.toOperation(field + ".add");
+      }
+      if (increment != null) {
+        return increment.toOperation(field + ".increment");
       }
       if (touch != null) {
         return touch.toOperation(field + ".touch", clock);
@@ -378,6 +386,21 @@ public record TxnRequest(
     }
   }
 
+  @Schema(name = "Increment", description = "An addition that does not read the integer in a key.")
+  record IncrementJson(
+      @Doc.Example("counters/visits") @Doc.Required @Nullable Bytes key,
+      @Doc("The number to add, which may be negative. Set either this or `deltaText`.")
+          @Doc.Example("1")
+          @Nullable Long delta,
+      @Doc("The number to add as text, for clients whose numbers are not exact beyond 2^53 - 1.")
+          @Doc.Example("1")
+          @Schema(pattern = AddJson.NUMBER)
+          @Nullable String deltaText) {
+    Operation toOperation(String field) {
+      return new Operation.Increment(keyOf(field, key), AddJson.deltaOf(field, delta, deltaText));
+    }
+  }
+
   @Schema(name = "Add", description = "An addition to the integer in a key.")
   record AddJson(
       @Doc.Example("counters/visits") @Doc.Required @Nullable Bytes key,
@@ -396,19 +419,22 @@ public record TxnRequest(
 
     Operation toOperation(String field) {
       Key number = keyOf(field, key);
-      if (delta != null && deltaText != null) {
-        throw StoreErrors.malformed(field + ".deltaText", "Give delta or deltaText, not both.");
-      }
-      long added =
-          deltaText == null
-              ? required(field + ".delta", delta)
-              : parse(deltaText, field + ".deltaText");
+      long added = deltaOf(field, delta, deltaText);
       long lowest = min == null ? Long.MIN_VALUE : min;
       long highest = max == null ? Long.MAX_VALUE : max;
       if (lowest > highest) {
         throw StoreErrors.malformed(field + ".min", "This must not be above max.");
       }
       return new Operation.Add(number, added, lowest, highest);
+    }
+
+    static long deltaOf(String field, @Nullable Long delta, @Nullable String deltaText) {
+      if (delta != null && deltaText != null) {
+        throw StoreErrors.malformed(field + ".deltaText", "Give delta or deltaText, not both.");
+      }
+      return deltaText == null
+          ? required(field + ".delta", delta)
+          : parse(deltaText, field + ".deltaText");
     }
 
     private static long parse(String text, String field) {

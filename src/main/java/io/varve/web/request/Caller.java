@@ -176,6 +176,7 @@ public final class Caller {
         case Operation.Delete delete -> require(Action.WRITE, delete.key());
         case Operation.Touch touch -> require(Action.WRITE, touch.key());
         case Operation.Add add -> require(Action.WRITE, add.key());
+        case Operation.Increment increment -> require(Action.WRITE, increment.key());
         case Operation.Count count -> require(Action.READ, count.range());
         case Operation.DeleteRange delete -> require(Action.WRITE, delete.range());
         case Operation.Enqueue enqueue -> require(Action.WRITE, enqueue.job().queue().key());

@@ -319,7 +319,11 @@ final class AccessRequests {
 
   private Part operation() {
     String key = key();
-    return switch (random.nextInt(8)) {
+    return switch (random.nextInt(9)) {
+      case 8 -> // of a key that no other request writes, so that its value is a number
+          new Part(
+              "{\"increment\":{\"key\":\"" + key + "-n\",\"delta\":1}}",
+              new Need(Action.WRITE, single(key + "-n")));
       case 7 -> {
         String prefix = prefix();
         yield new Part(

@@ -206,9 +206,9 @@ final class TxnIT {
         "{'success':[null]} | success[0] | This must be an object.",
         "{'compare':[null]} | compare[0] | This must be an object.",
         "{'success':[{}]} | success[0] | Give exactly one of get, put, delete, scan,"
-            + " add, count, pop, deleteRange, touch, enqueue, acknowledge and fence.",
+            + " add, increment, count, pop, deleteRange, touch, enqueue, acknowledge and fence.",
         "{'success':[{'get':{'key':'a'},'delete':{'key':'a'}}]} | success[0] | Give exactly one of"
-            + " get, put, delete, scan, add, count, pop, deleteRange, touch, enqueue, acknowledge"
+            + " get, put, delete, scan, add, increment, count, pop, deleteRange, touch, enqueue, acknowledge"
             + " and fence.",
         "{'failure':[{'get':{}}]} | failure[0].get.key | This field is missing.",
         "{'success':[{'get':{'key':''}}]} | success[0].get.key | A key must have at least one"
@@ -329,6 +329,25 @@ final class TxnIT {
     Response response =
         api.send("POST", "/v1/txn", "{}", "Content-Type", "application/json", "Accept", "text/csv");
     assertThat(response.status()).isEqualTo(406);
+  }
+
+  @Test
+  void increment_addsInATransactionAndInABatch_orWritesNothing() {
+    Response txn = api.txn("{\"success\":[{\"increment\":{\"key\":\"inc/n\",\"delta\":5}}]}");
+    assertThat(txn.body()).endsWith("\"results\":[{\"increment\":{}}]}");
+    String batch =
+        """
+        {"operations":[{"put":{"key":"inc/%1$s","value":""}},
+                       {"increment":{"key":"inc/n","deltaText":"%1$s"}}]}
+        """;
+    assertThat(api.post("/v1/batch", batch.formatted(-7)).status()).isEqualTo(200);
+
+    Response overflow = api.post("/v1/batch", batch.formatted(Long.MIN_VALUE));
+
+    assertThat(overflow.status()).isEqualTo(400);
+    assertThat(overflow.body()).contains("NOT_A_NUMBER", "inc/n plus this delta does not fit");
+    assertThat(api.get("/v1/kv/inc/n").body()).isEqualTo("-2");
+    assertThat(api.get("/v1/kv/inc/" + Long.MIN_VALUE).status()).isEqualTo(404);
   }
 
   @Test

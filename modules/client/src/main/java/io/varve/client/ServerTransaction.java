@@ -72,7 +72,7 @@ final class ServerTransaction {
   OperationResults run(List<VarveOperation> operations) {
     // A failed addition reveals something about the snapshot, so the snapshot must outlive the
     // failure. An addition therefore does not travel in the request that begins the transaction.
-    if (begun == null && operations.stream().noneMatch(VarveOperation.Add.class::isInstance)) {
+    if (begun == null && operations.stream().noneMatch(ServerTransaction::isAddition)) {
       return begin(operations);
     }
     Call call =
@@ -81,6 +81,10 @@ final class ServerTransaction {
     Response response =
         operations.stream().allMatch(ServerTransaction::isRead) ? read(call) : change(call);
     return response.read(results -> ResponseJson.results(results, response.storeId()));
+  }
+
+  private static boolean isAddition(VarveOperation operation) {
+    return operation instanceof VarveOperation.Add || operation instanceof VarveOperation.Increment;
   }
 
   static boolean isRead(VarveOperation operation) {

@@ -61,6 +61,16 @@ public interface TransactionView extends EntryReader {
         .orElseGet(() -> JsonValues.create(this, key, type, function.apply(initial)));
   }
 
+  /**
+   * Adds {@code delta} to the decimal integer that a key has at the commit, where a missing key
+   * counts as 0. Other writes of the key cause no conflict, unless this transaction also reads the
+   * key. If the value is no such integer, or the sum does not fit 64 bits, the commit fails with the
+   * code {@code NOT_A_NUMBER}, and writes nothing.
+   */
+  default void increment(String key, long delta) {
+    OperationResults unused = run(VarveOperation.increment(key, delta));
+  }
+
   @Override
   JsonMapper jsonMapper();
 

@@ -49,6 +49,11 @@ public sealed interface VarveOperation {
     return new Add(VarveKey.of(key), delta);
   }
 
+  /** Returns an operation that adds like {@link TransactionView#increment}. */
+  static Increment increment(String key, long delta) {
+    return new Increment(VarveKey.of(key), delta);
+  }
+
   /**
    * Returns an operation that makes a key expire {@code ttl} from now, and replaces any previous
    * expiry.
@@ -147,6 +152,12 @@ public sealed interface VarveOperation {
       return new Add(key, delta, min, highest);
     }
   }
+
+  /**
+   * An operation that adds like {@link TransactionView#increment}. Its result is an {@link
+   * OperationResult.Written}.
+   */
+  record Increment(VarveKey key, long delta) implements VarveOperation {}
 
   /**
    * An operation that makes a key expire {@code ttl} from now or, if {@code ttl} is null, removes

@@ -243,11 +243,17 @@ public final class VarveTransaction implements TransactionView, AutoCloseable {
 
   @Override
   public void delete(VarveKey key) {
-    hasWritten = true;
     write(new VarveOperation.Delete(key), key.length());
   }
 
-  private void write(VarveOperation.Write write, int bytes) {
+  @Override
+  public void increment(String key, long delta) {
+    VarveOperation.Increment increment = VarveOperation.increment(key, delta);
+    write(increment, increment.key().length());
+  }
+
+  private void write(VarveOperation write, int bytes) {
+    hasWritten = true;
     requireOpen();
     if (isReadOnly
         || waiting.size() == MAX_WAITING_WRITES

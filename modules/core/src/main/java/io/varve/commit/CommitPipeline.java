@@ -194,7 +194,7 @@ public final class CommitPipeline {
     log.requireFits(writes.writes(), bytes - LogRecordCodec.operationsSize(writes.writes()));
     CommitTicket ticket = null;
     try {
-      if (writes.changes().appended().isEmpty()) { // else the keys depend on the revision
+      if (writes.changes().pending().isEmpty()) { // else the writes depend on the order
         log.sendAhead(writes.writes(), timeout);
       }
       ticket = commit(provenance, writes, attempt, bytes, timeout);
@@ -254,7 +254,7 @@ public final class CommitPipeline {
     for (IdempotencyRecord record : prepared.idempotencyRecords()) {
       bytes += record.estimateBytes();
     }
-    for (Key pending : prepared.changes().appended()) {
+    for (Key pending : prepared.changes().pending()) {
       bytes +=
           WRITE_BYTES + pending.length(); // the final key may be stored in an idempotency record
     }

@@ -52,6 +52,16 @@ public final class Transaction extends Snapshot {
     view.put(key.toKey(), value.toValue(ttl, clock));
   }
 
+  /**
+   * Adds {@code delta} to the decimal integer that {@code key} has at the commit, where a missing
+   * key counts as 0. Other writes of the key cause no conflict, unless this transaction reads the
+   * key. Another value, or a sum beyond 64 bits, fails with {@code NOT_A_NUMBER}.
+   */
+  public void increment(Bytes key, long delta) {
+    requireValid();
+    view.increment(key.toKey(), delta);
+  }
+
   /** Deletes {@code key}. It is not an error if the key does not exist. */
   public void delete(Bytes key) {
     requireValid();

@@ -1,5 +1,7 @@
 package io.varve.log;
 
+import io.varve.log.codec.PackedWrites;
+import java.util.stream.Stream;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.RevisionKey;
@@ -13,19 +15,19 @@ import java.util.stream.Collectors;
  *
  * @param deletedRanges ranges whose keys are deleted, except the keys that are written
  * @param writes keys that are put or deleted, each once
- * @param appended the pending keys of the last writes, which the commit replaces; see {@link
- *     RevisionKey}
+ * @param pending the keys of the last writes, which the commit replaces: puts under a {@link
+ *     RevisionKey}, and sums
  */
-public record WriteSet(List<KeyRange> deletedRanges, List<Write> writes, Set<Key> appended) {
+public record WriteSet(List<KeyRange> deletedRanges, List<Write> writes, Set<Key> pending) {
   public static final WriteSet NONE = of(List.of());
 
   public WriteSet {
     deletedRanges = List.copyOf(deletedRanges);
     writes =
-        writes instanceof SortedWrites || writes instanceof WithAppends
+        writes instanceof SortedWrites || writes instanceof WithPending
             ? writes
             : List.copyOf(writes);
-    appended = Set.copyOf(appended);
+    pending = Set.copyOf(pending);
   }
 
   /** Puts and deletes of single keys. */
@@ -33,41 +35,55 @@ public record WriteSet(List<KeyRange> deletedRanges, List<Write> writes, Set<Key
     return new WriteSet(List.of(), writes, Set.of());
   }
 
-  /** Returns the changes of a transaction; the keys of {@code appends} are pending. */
-  public static WriteSet of(List<KeyRange> deletedRanges, List<Write> writes, List<Write> appends) {
-    return appends.isEmpty()
+  /** Returns the changes of a transaction; {@code last} are its pending writes. */
+  public static WriteSet of(List<KeyRange> deletedRanges, List<Write> writes, List<Write> last) {
+    return last.isEmpty()
         ? new WriteSet(deletedRanges, writes, Set.of())
         : new WriteSet(
             deletedRanges,
-            new WithAppends(writes, appends),
-            appends.stream().map(Write::key).collect(Collectors.toSet()));
+            new WithPending(writes, last),
+            last.stream().map(Write::key).collect(Collectors.toSet()));
   }
 
-  /** The writes whose keys are not pending. */
+  /** Returns these changes with {@code last} in place of the pending writes. */
+  public WriteSet completedBy(List<Write> last) {
+    List<Write> named = named();
+    return new WriteSet(
+        deletedRanges,
+        named instanceof PackedWrites run
+            ? run.plus(last)
+            : Stream.concat(named.stream(), last.stream()).toList(),
+        Set.of());
+  }
+
+  /** The writes that are not pending. */
   public List<Write> named() {
-    return writes instanceof WithAppends all
+    if (pending.isEmpty()) {
+      return writes;
+    }
+    return writes instanceof WithPending all
         ? all.named
-        : writes.subList(0, writes.size() - appended.size());
+        : writes.subList(0, writes.size() - pending.size());
   }
 
   /** Joins two lists without unpacking a run. */
-  private static final class WithAppends extends AbstractList<Write> {
+  private static final class WithPending extends AbstractList<Write> {
     private final List<Write> named;
-    private final List<Write> appends;
+    private final List<Write> last;
 
-    WithAppends(List<Write> named, List<Write> appends) {
+    WithPending(List<Write> named, List<Write> last) {
       this.named = named;
-      this.appends = appends;
+      this.last = last;
     }
 
     @Override
     public Write get(int index) {
-      return index < named.size() ? named.get(index) : appends.get(index - named.size());
+      return index < named.size() ? named.get(index) : last.get(index - named.size());
     }
 
     @Override
     public int size() {
-      return named.size() + appends.size();
+      return named.size() + last.size();
     }
   }
 

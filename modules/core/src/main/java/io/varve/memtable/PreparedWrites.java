@@ -24,7 +24,7 @@ public record PreparedWrites(
   public static PreparedWrites of(WriteSet changes, List<IdempotencyRecord> records, int large) {
     List<Write> writes = changes.writes();
     boolean packs =
-        writes.size() >= large && changes.appended().isEmpty() && !(writes instanceof SortedWrites);
+        writes.size() >= large && changes.pending().isEmpty() && !(writes instanceof SortedWrites);
     return new PreparedWrites(
         packs ? WriteSet.of(changes.deletedRanges(), WriteMap.pack(writes), List.of()) : changes,
         List.copyOf(records),
@@ -34,6 +34,11 @@ public record PreparedWrites(
   /** Returns these changes together with rows of locks and queues. */
   public PreparedWrites with(List<Write> rows) {
     return new PreparedWrites(changes, idempotencyRecords, rows);
+  }
+
+  /** Returns these changes with {@code last} in place of the pending writes. */
+  public PreparedWrites completedBy(List<Write> last) {
+    return new PreparedWrites(changes.completedBy(last), idempotencyRecords, coordinationRows);
   }
 
   public List<Write> writes() {

@@ -1,5 +1,7 @@
 package io.varve.txn;
 
+import io.varve.model.Key;
+import io.varve.log.Write;
 import io.varve.backpressure.WriteAdmission;
 import io.varve.commit.CommitCallbacks;
 import io.varve.commit.CommitPipeline;
@@ -117,7 +119,7 @@ final class Committer implements AutoCloseable {
     try {
       attempt.checkOwners();
       admit(request.writes(), attempt.coordination);
-      attempt.lookUpGeneratedKeys();
+      attempt.lookUpPendingWrites();
       // Writes that will hardly conflict are prepared while the previous large commit is logged.
       PreparedWrites prepared = request.isContended() ? null : prepare(request);
       attempt.takeTurnIfLarge();
@@ -180,6 +182,12 @@ final class Committer implements AutoCloseable {
     /** Null unless the commit generates keys. */
     private @Nullable GeneratedKeys generated;
 
+    /** The puts of the increments; set under the commit lock. */
+    private List<Write> sums = List.of();
+
+    /** Why the increments are impossible, or null. */
+    private @Nullable StoreException failedSum;
+
     /** Set under the commit lock if the commit depends on a key that expires. */
     private volatile ReadTimeClock.@Nullable Limit readTimeLimit;
 
@@ -215,13 +223,20 @@ final class Committer implements AutoCloseable {
       checkedOwners = owners.check(request.writes(), request.owner().name(), checkedOwners);
     }
 
-    void lookUpGeneratedKeys() {
-      if (!request.writes().appended().isEmpty()) {
+    void lookUpPendingWrites() {
+      if (request.writes().pending().isEmpty()) {
+        return;
+      }
+      TransactionBuffer buffer = Objects.requireNonNull(request.buffer());
+      Snapshot read = Objects.requireNonNull(request.snapshot());
+      Increments.warmUp(buffer, read);
+      List<Key> keys = buffer.pendingKeys();
+      if (!keys.isEmpty()) {
         generated =
             new GeneratedKeys(
-                Objects.requireNonNull(request.buffer()).pendingKeys(),
+                keys,
                 request.writes(),
-                Objects.requireNonNull(request.snapshot()),
+                read,
                 highestKeys,
                 request.provenance().transactionId() != null);
       }
@@ -241,6 +256,10 @@ final class Committer implements AutoCloseable {
                 ? tryOrder(prepared)
                 : coordination.order(rows -> tryOrder(prepared.with(rows)));
       } while (ticket == null && awaitBlocker());
+      if (failedSum != null) {
+        requireVisible(new Revision(checked)); // the error tells of a value that may yet be lost
+        throw failedSum;
+      }
       if (ticket != null) {
         Reservation reservation = request.reservation();
         if (reservation != null) {
@@ -285,7 +304,7 @@ final class Committer implements AutoCloseable {
       }
       blocker =
           nanosToWait() > 0 ? reservations.blocking(request.writes(), request.reservation()) : null;
-      if (blocker != null || !precedesExpiries()) {
+      if (blocker != null || !computeSums() || !precedesExpiries()) {
         return false;
       }
       Runnable precondition = request.owner().precondition();
@@ -293,6 +312,18 @@ final class Committer implements AutoCloseable {
         precondition.run();
       }
       return true;
+    }
+
+    private boolean computeSums() {
+      TransactionBuffer buffer = request.buffer();
+      if (buffer != null && !buffer.increments().isEmpty()) {
+        try {
+          sums = Increments.sums(buffer, new ReadPoints(store, readClock));
+        } catch (StoreException e) {
+          failedSum = e;
+        }
+      }
+      return failedSum == null;
     }
 
     private long nanosToWait() {
@@ -334,6 +365,7 @@ final class Committer implements AutoCloseable {
     public PreparedWrites complete(PreparedWrites prepared, long revision) {
       PreparedWrites complete =
           generated == null ? prepared : generated.complete(prepared, revision);
+      complete = sums.isEmpty() ? complete : complete.completedBy(sums);
       highestKeys.note(complete.writes());
       return complete;
     }
@@ -412,6 +444,14 @@ final class Committer implements AutoCloseable {
   /** The conflicts of a transaction that changes nothing; its writes and reads are checked. */
   List<Conflict> conflicts(TransactionBuffer buffer, long snapshot) {
     return detector.find(buffer, snapshot, snapshot);
+  }
+
+  /** Waits until the commits that a request has read are visible. Throws STORE_UNAVAILABLE. */
+  void requireVisible(Revision revision) {
+    if (!interruptibly(() -> store.awaitVisible(revision, settings.commitTimeout()))) {
+      throw StoreErrors.unavailable(
+          "The commits that this request read are not confirmed by the log yet. Try again later.");
+    }
   }
 
   interface Interruptible<T extends @Nullable Object> {

@@ -295,10 +295,7 @@ public final class StoreTransactionManager implements AutoCloseable {
   }
 
   void awaitVisible(Revision revision) {
-    if (!Committer.interruptibly(() -> store.awaitVisible(revision, settings.commitTimeout()))) {
-      throw StoreErrors.unavailable(
-          "The commits that this request read are not confirmed by the log yet. Try again later.");
-    }
+    committer.requireVisible(revision);
   }
 
   private void requireAnotherAttempt(int attempt, List<Conflict> conflicts) {

@@ -156,6 +156,11 @@ public final class Transaction implements WriteView, AutoCloseable {
     limits.check(key);
     requireActive();
     buffer.countOperation();
+    resolveIncrement(key);
+    return lookUp(key, withValue);
+  }
+
+  private @Nullable Entry lookUp(Key key, boolean withValue) {
     Write own = buffer.written(key);
     if (own != null) {
       Value value = visible(own);
@@ -208,6 +213,7 @@ public final class Transaction implements WriteView, AutoCloseable {
   }
 
   private ScanPage read(KeyRange range, ScanOptions page) {
+    buffer.incrementedIn(range).forEach(this::resolveIncrement);
     ScanPage found = new OwnWritesScan(snapshot, buffer).page(range, page);
     buffer.read(range, found.rest(), page.reverse());
     requireActive();
@@ -218,6 +224,7 @@ public final class Transaction implements WriteView, AutoCloseable {
   public KeyCount count(KeyRange range, long limit) {
     requireActive();
     buffer.countOperation();
+    buffer.incrementedIn(range).forEach(this::resolveIncrement);
     KeyCount found = new OwnWritesScan(snapshot, buffer).count(range, limit);
     buffer.read(range, found.rest(), false);
     KeyRange covered = OwnWritesScan.covered(range, found.rest(), false);
@@ -249,9 +256,37 @@ public final class Transaction implements WriteView, AutoCloseable {
   }
 
   @Override
+  public void increment(Key key, long delta) {
+    limits.check(key);
+    requireWritable();
+    if (buffer.written(key) != null || buffer.deletedKeys().contains(key)) {
+      addNow(key, delta); // the sum does not depend on other transactions
+    } else {
+      long earlier = buffer.increments().getOrDefault(key, 0L);
+      effective = null;
+      buffer.setIncrement(key, DecimalValue.sum(key, earlier, delta));
+    }
+  }
+
+  /** Turns the increment of a key, if it has one, into a read and a put. */
+  private void resolveIncrement(Key key) {
+    Long delta = buffer.increments().get(key);
+    if (delta != null) {
+      addNow(key, delta);
+    }
+  }
+
+  private void addNow(Key key, long delta) {
+    Value sum = DecimalValue.plus(key, lookUp(key, true), delta);
+    effective = null;
+    buffer.write(key, sum);
+  }
+
+  @Override
   public boolean touch(Key key, long expiresAtMs) {
     limits.check(key);
     requireWritable();
+    resolveIncrement(key);
     Value renewed = renewed(key, expiresAtMs);
     requireActive(); // had it expired meanwhile, the snapshot would not hold any more
     if (renewed == null) {
@@ -505,7 +540,7 @@ public final class Transaction implements WriteView, AutoCloseable {
       List<Write> writes =
           buffer.writesWithoutDeletes(
               key -> !deletesOnlyStored && (deleted.contains(key) || stored.head(key) == null));
-      known = WriteSet.of(ranges, writes, buffer.appends());
+      known = WriteSet.of(ranges, writes, buffer.pendingWrites());
       effective = known;
     }
     return known;
@@ -521,7 +556,7 @@ public final class Transaction implements WriteView, AutoCloseable {
   /** Passes {@code action} all keys written so far, as single keys and deleted ranges. */
   public void forEachWritten(Consumer<KeyRange> action) {
     buffer.keysWritten().forEach(key -> action.accept(KeyRange.single(key)));
-    buffer.pendingKeys().forEach(key -> action.accept(KeyRange.single(key)));
+    buffer.pendingWrites().forEach(write -> action.accept(KeyRange.single(write.key())));
     buffer.deletedKeys().ranges().forEach(action);
     buffer.steps().stream()
         .filter(CoordinationStep::writes)

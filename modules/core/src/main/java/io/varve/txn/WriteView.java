@@ -34,6 +34,15 @@ public interface WriteView extends ReadView {
   Key append(Key prefix, Value value);
 
   /**
+   * Adds to the decimal integer that a key has at the commit, so that other writes of the key cause
+   * no conflict. A missing key counts as 0. Throws as {@link #put} does.
+   *
+   * <p>A later read of the key sees the sum, and so turns the increment into a read and a put. That
+   * read, or else the commit, throws {@code NOT_A_NUMBER} for another value or an overflow.
+   */
+  void increment(Key key, long delta);
+
+  /**
    * Changes the expiry of a key and keeps its value, at the same cost for a value of any size.
    * Returns whether the key exists. Throws as {@link #put} does.
    *

@@ -132,6 +132,16 @@ public final class VarveTemplate implements EntryReader {
     }
   }
 
+  /**
+   * Adds to the decimal integer in a key without conflicting on that key; see {@link
+   * TransactionView#increment}.
+   */
+  public void increment(String key, long delta) {
+    write(
+        transaction -> transaction.increment(key, delta),
+        () -> client.run(ConditionalTransaction.of(VarveOperation.increment(key, delta))));
+  }
+
   /** Deletes a key. If the key does not exist, this method has no effect. */
   public void delete(String key) {
     write(transaction -> transaction.delete(key), () -> client.delete(key));

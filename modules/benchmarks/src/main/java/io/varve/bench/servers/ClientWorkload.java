@@ -12,6 +12,8 @@ enum ClientWorkload {
   GET,
   PUT,
   TRANSFER,
+  /** Every call pays into the same account. */
+  PAY,
   /** Its calls are made by {@link JobRounds}. */
   JOBS;
 
@@ -40,6 +42,7 @@ enum ClientWorkload {
       case PUT -> client.put(thread, "key" + key, VALUE);
       case TRANSFER ->
           client.transfer(thread, "acct" + key, "acct" + (key + random.nextInt(1, KEYS)) % KEYS);
+      case PAY -> client.pay(thread, "acct" + random.nextInt(1, KEYS), "acct0");
       case JOBS -> throw new IllegalStateException("Jobs need workers.");
     }
   }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
     })
 public final class ClientsCommand extends ServerBenchmark {
 
-  @Option(names = "--workloads", split = ",", description = "Any of get, put, transfer and jobs.")
+  @Option(names = "--workloads", split = ",", description = "Any of get, put, transfer, pay and jobs.")
   private List<ClientWorkload> workloads =
       List.of(ClientWorkload.GET, ClientWorkload.PUT, ClientWorkload.TRANSFER);
 
@@ -34,9 +34,13 @@ public final class ClientsCommand extends ServerBenchmark {
 
   @Override
   Map<String, Object> checkOptions() {
-    if (isSecure || workloads.contains(ClientWorkload.JOBS)) {
-      requireVarveOrPostgresql("--secure and jobs work only with Varve and PostgreSQL.");
+    boolean pays = workloads.contains(ClientWorkload.PAY);
+    if (isSecure || pays || workloads.contains(ClientWorkload.JOBS)) {
+      requireVarveOrPostgresql("--secure, pay and jobs work only with Varve and PostgreSQL.");
     }
+    require(
+        !pays || !workloads.contains(ClientWorkload.TRANSFER),
+        "Run pay without transfer, whose isolation level would slow down PostgreSQL's UPDATE.");
     return Map.of("secure", isSecure);
   }
 

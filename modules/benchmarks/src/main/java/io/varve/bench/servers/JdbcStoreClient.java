@@ -24,6 +24,7 @@ final class JdbcStoreClient implements OrderedStoreClient, JobQueue {
   private static final String SELECT = "SELECT v FROM entries WHERE k = ?";
   private static final String UPSERT =
       "INSERT INTO entries VALUES (?, ?) ON CONFLICT (k) DO UPDATE SET v = excluded.v";
+  private static final String ADD = "UPDATE entries SET v = (v::bigint + ?)::text WHERE k = ?";
   private static final String FILL =
       """
       CREATE TABLE IF NOT EXISTS job (id bigserial PRIMARY KEY, v text, due timestamptz DEFAULT now());
@@ -167,6 +168,24 @@ final class JdbcStoreClient implements OrderedStoreClient, JobQueue {
           }
         }
       }
+    } finally {
+      connection.setAutoCommit(true);
+    }
+  }
+
+  /** Updates the shared row last, so that its lock is held for the shortest time. */
+  @Override
+  public void pay(int thread, String from, String to) throws SQLException {
+    Connection connection = connections.get(thread);
+    connection.setAutoCommit(false);
+    try (PreparedStatement add = connection.prepareStatement(ADD)) {
+      add.setLong(1, -1);
+      add.setString(2, from);
+      add.executeUpdate();
+      add.setLong(1, 1);
+      add.setString(2, to);
+      add.executeUpdate();
+      connection.commit();
     } finally {
       connection.setAutoCommit(true);
     }

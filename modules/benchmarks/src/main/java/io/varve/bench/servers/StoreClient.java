@@ -34,6 +34,11 @@ interface StoreClient extends AutoCloseable {
   /** Reads two balances and moves 1 between them, in a transaction that is retried on conflict. */
   void transfer(int thread, String from, String to) throws SQLException;
 
+  /** Takes 1 from a balance, and adds it to a balance that is not read, in one transaction. */
+  default void pay(int thread, String from, String to) throws SQLException {
+    throw new UnsupportedOperationException("Only Varve and PostgreSQL run this workload.");
+  }
+
   @Override
   void close() throws SQLException;
 }

@@ -78,6 +78,17 @@ final class VarveStoreClient implements OrderedStoreClient, JobQueue {
   }
 
   @Override
+  public void pay(int thread, String from, String to) {
+    client.transact(
+        transaction -> {
+          long balance = Long.parseLong(transaction.get(from).orElseThrow().text());
+          transaction.put(from, Long.toString(balance - 1));
+          transaction.increment(to, 1);
+          return null;
+        });
+  }
+
+  @Override
   public void fillTo(long jobs) {
     var batch = new VarveOperation[PRELOAD_BATCH];
     Arrays.fill(batch, client.queue(QUEUE).addition(VarveValue.text("x".repeat(100))));

@@ -2,7 +2,6 @@ package io.varve.txn.append;
 
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
-import io.varve.log.codec.PackedWrites;
 import io.varve.memtable.PreparedWrites;
 import io.varve.model.IdempotencyId;
 import io.varve.model.IdempotencyRecord;
@@ -61,7 +60,7 @@ public final class GeneratedKeys {
   /**
    * Looks up the highest keys.
    *
-   * @param changes the writes of the commit, which end with the writes of the {@code pending} keys
+   * @param changes the writes of the commit, whose pending writes begin with those of the {@code pending} keys
    * @param isAlwaysStored whether the idempotency records of the commit do not name the prefixes
    */
   public GeneratedKeys(
@@ -75,6 +74,7 @@ public final class GeneratedKeys {
     this.isAlwaysStored = isAlwaysStored;
     pending.forEach(key -> highest.computeIfAbsent(prefix(key), of -> lookUp(of, snapshot)));
     note(changes.named());
+    note(changes.writes().subList(changes.named().size() + pending.size(), changes.writes().size()));
   }
 
   private static Key prefix(Key key) {
@@ -153,7 +153,7 @@ public final class GeneratedKeys {
   /** Returns the commit with its final keys. Must be called under the commit lock, once. */
   public PreparedWrites complete(PreparedWrites prepared, long revision) {
     List<Write> others = prepared.changes().named();
-    List<Write> writes = new ArrayList<>(others instanceof PackedWrites ? List.of() : others);
+    List<Write> writes = new ArrayList<>(pending.size());
     List<Key> keys = new ArrayList<>(pending.size());
     boolean isStored = isAlwaysStored;
     for (Key placeholder : pending) {
@@ -174,11 +174,7 @@ public final class GeneratedKeys {
         records.add(new IdempotencyRecord(idOf(named), named.keepMs(), named.account(), content));
       }
     }
-    WriteSet changes =
-        new WriteSet(
-            prepared.deletedRanges(),
-            others instanceof PackedWrites run ? run.plus(writes) : writes,
-            Set.of());
+    WriteSet changes = prepared.changes().completedBy(writes);
     return new PreparedWrites(changes, List.copyOf(records), prepared.coordinationRows());
   }
 

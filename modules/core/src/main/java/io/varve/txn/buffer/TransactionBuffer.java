@@ -1,5 +1,8 @@
 package io.varve.txn.buffer;
 
+import java.util.TreeMap;
+import java.util.NavigableMap;
+import java.util.Map;
 import io.varve.log.SortedWrites;
 import io.varve.log.Write;
 import io.varve.log.packed.WriteMap;
@@ -39,10 +42,12 @@ public final class TransactionBuffer {
   private static final int MAX_DELETED_RANGES = 100;
 
   /**
-   * The maximum number of ranges read, of generated keys, and of steps on locks and jobs. They are
+   * The maximum number of ranges read, of generated keys, of increments, and of steps on locks and jobs. They are
    * objects, and a commit works on each of them while it holds a lock.
    */
   private static final int MAX_OBJECTS = 10_000;
+
+  private static final Value LONGEST_SUM = Value.of(Long.toString(Long.MIN_VALUE));
 
   private final TransactionLimits limits;
   private final LongConsumer beforeGrowth;
@@ -63,6 +68,9 @@ public final class TransactionBuffer {
   /** Puts whose keys the commit generates, including puts that a range delete has undone since. */
   private final List<Append> appends = new ArrayList<>();
 
+  /** What the commit adds to each key. These keys are neither written nor in a deleted range. */
+  private final NavigableMap<Key, Long> increments = new TreeMap<>();
+
   private final Set<CoordinationStep> steps = new LinkedHashSet<>();
 
   /** A range that covers all ranges of which only a part was read, or null. */
@@ -73,7 +81,7 @@ public final class TransactionBuffer {
 
   private int operations;
 
-  /** The bytes of the appended puts and of the steps. */
+  /** The bytes of the appended puts, the increments and the steps. */
   private long otherBytes;
 
   private long readBytes;
@@ -82,7 +90,7 @@ public final class TransactionBuffer {
    * The state that each write replaced since {@link #begin} or the first savepoint, newest last.
    * Null outside of a step if there is no savepoint.
    */
-  private @Nullable List<Replaced> undo;
+  private @Nullable List<Undo> undo;
 
   /** Index in {@link #undo} at which the current step begins, or -1. */
   private int stepStart = NO_STEP;
@@ -99,6 +107,16 @@ public final class TransactionBuffer {
   /** Heap bytes of the replaced writes. */
   private long undoBytes;
 
+  /** An entry of the journal. */
+  private sealed interface Undo {
+    default @Nullable Write write() {
+      return null;
+    }
+  }
+
+  /** The increment of a key before a change; {@code delta} is null if the key had none. */
+  private record ReplacedIncrement(Key key, @Nullable Long delta) implements Undo {}
+
   /**
    * The state of a key before a write.
    *
@@ -107,7 +125,7 @@ public final class TransactionBuffer {
    * @param mark a mark of {@link #writes}, or 0
    */
   private record Replaced(
-      @Nullable Key key, @Nullable Write write, @Nullable CoordinationStep step, int mark) {
+      @Nullable Key key, @Nullable Write write, @Nullable CoordinationStep step, int mark) implements Undo {
     static final Replaced RANGE = new Replaced(null, null);
 
     Replaced(@Nullable Key key, @Nullable Write write) {
@@ -151,6 +169,7 @@ public final class TransactionBuffer {
       limits.checkBytes(bytes() + write.bytes() - bytes(writes.get(key)));
     }
     countOperation();
+    dropIncrement(key);
     if (undo != null && !isMarked && writes.keyNumbers() > 0) {
       note(new Replaced(null, null, null, writes.mark()));
       isMarked = true;
@@ -160,6 +179,54 @@ public final class TransactionBuffer {
     if (!isMarked || writes.keyNumbers() == numbers) {
       note(new Replaced(key, before));
     }
+  }
+
+  /** Sets what the commit adds to a key that this transaction has neither written nor deleted. */
+  public void setIncrement(Key key, long delta) {
+    if (!increments.containsKey(key)) {
+      requireRoom(increments.size(), "incremented keys");
+      limits.checkBytes(bytes() + incrementBytes(key));
+    }
+    countOperation();
+    note(new ReplacedIncrement(key, replaceIncrement(key, delta)));
+  }
+
+  private void dropIncrement(Key key) {
+    if (increments.containsKey(key)) {
+      note(new ReplacedIncrement(key, replaceIncrement(key, null)));
+    }
+  }
+
+  private @Nullable Long replaceIncrement(Key key, @Nullable Long delta) {
+    Long before = delta == null ? increments.remove(key) : increments.put(key, delta);
+    otherBytes += incrementBytes(key) * ((delta == null ? 0 : 1) - (before == null ? 0 : 1));
+    return before;
+  }
+
+  private static long incrementBytes(Key key) {
+    return new Write(key, LONGEST_SUM).bytes();
+  }
+
+  /** What the commit adds to each key. The caller must not change the map. */
+  public Map<Key, Long> increments() {
+    return increments;
+  }
+
+  /** The incremented keys of a range. */
+  public List<Key> incrementedIn(KeyRange range) {
+    return increments.isEmpty()
+        ? List.of()
+        : increments.tailMap(range.first()).keySet().stream().takeWhile(range::contains).toList();
+  }
+
+  /** The writes that the commit completes: the appends, and then a stand-in for each sum. */
+  public List<Write> pendingWrites() {
+    if (increments.isEmpty()) {
+      return appends();
+    }
+    List<Write> pending = new ArrayList<>(appends());
+    increments.keySet().forEach(key -> pending.add(new Write(key, LONGEST_SUM)));
+    return pending;
   }
 
   private static void requireRoom(int count, String what) {
@@ -173,7 +240,7 @@ public final class TransactionBuffer {
     return writes.bytes() + otherBytes;
   }
 
-  private void note(Replaced before) {
+  private void note(Undo before) {
     if (undo != null) {
       undo.add(before);
       undoBytes += OVERHEAD_BYTES + bytes(before.write());
@@ -187,6 +254,7 @@ public final class TransactionBuffer {
           "deleted ranges long", MAX_DELETED_RANGES, deletedRanges.size() + 1);
     }
     countOperation();
+    incrementedIn(range).forEach(this::dropIncrement);
     for (Key key : keysWrittenIn(range)) {
       note(new Replaced(key, writes.set(key, null)));
     }
@@ -222,7 +290,7 @@ public final class TransactionBuffer {
 
   /** Whether the transaction has written or deleted a key of {@code range}. */
   public boolean touches(KeyRange range) {
-    return (!writes.isEmpty() && writtenIn(range, false).hasNext()) || deletedKeys().touch(range);
+    return (!writes.isEmpty() && writtenIn(range, false).hasNext()) || deletedKeys().touch(range) || !incrementedIn(range).isEmpty();
   }
 
   /** Adds a put whose key the commit generates, and returns the pending key. */
@@ -379,8 +447,8 @@ public final class TransactionBuffer {
     isMarked = false;
   }
 
-  private List<Replaced> journal() {
-    List<Replaced> journal = undo;
+  private List<Undo> journal() {
+    List<Undo> journal = undo;
     if (journal == null) {
       journal = new ArrayList<>();
       undo = journal;
@@ -396,9 +464,19 @@ public final class TransactionBuffer {
   }
 
   private void undoTo(int position) {
-    List<Replaced> later = journal().subList(position, journal().size());
-    for (Replaced before : later.reversed()) {
-      undoBytes -= OVERHEAD_BYTES + bytes(before.write());
+    List<Undo> later = journal().subList(position, journal().size());
+    for (Undo entry : later.reversed()) {
+      undoBytes -= OVERHEAD_BYTES + bytes(entry.write());
+      switch (entry) {
+        case ReplacedIncrement(Key key, var delta) -> replaceIncrement(key, delta);
+        case Replaced before -> restore(before);
+      }
+    }
+    later.clear();
+    isMarked = false;
+  }
+
+  private void restore(Replaced before) {
       if (before.key() != null) {
         writes.set(before.key(), before.write());
       } else if (before.mark() > 0) {
@@ -412,9 +490,6 @@ public final class TransactionBuffer {
         deletedRanges.removeLast();
         deletedKeys = null;
       }
-    }
-    later.clear();
-    isMarked = false;
   }
 
   public void end() {
@@ -456,11 +531,11 @@ public final class TransactionBuffer {
         + otherBytes
         + readBytes
         + undoBytes
-        + (long) OVERHEAD_BYTES * (appends.size() + steps.size() + savepoints.size());
+        + (long) OVERHEAD_BYTES * (appends.size() + increments.size() + steps.size() + savepoints.size());
   }
 
   public boolean hasWrites() {
-    return !writes.isEmpty() || !appends.isEmpty() || !deletedRanges.isEmpty();
+    return !writes.isEmpty() || !appends.isEmpty() || !increments.isEmpty() || !deletedRanges.isEmpty();
   }
 
   public boolean isRead(Key key) {

@@ -1,5 +1,6 @@
 package io.varve.txn.ops;
 
+import io.varve.txn.DecimalValue;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;

@@ -1,5 +1,6 @@
 package io.varve.txn.ops;
 
+import io.varve.txn.DecimalValue;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
@@ -15,7 +16,6 @@ import io.varve.mvcc.coordination.CoordinationErrors;
 import io.varve.txn.WriteView;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
 import io.varve.txn.coordination.CoordinationStep;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -48,6 +48,7 @@ public record ConditionalTxn(
 
   // These results are shared, because a transaction may have millions of them.
   private static final OperationResult WRITTEN = new OperationResult.Written();
+  private static final OperationResult INCREMENTED = new OperationResult.Incremented();
   private static final OperationResult DELETED = new OperationResult.Deleted(true);
   private static final OperationResult NOT_DELETED = new OperationResult.Deleted(false);
   private static final OperationResult NOT_FOUND = new OperationResult.Got(null);
@@ -154,6 +155,10 @@ public record ConditionalTxn(
       case Operation.Append append -> {
         return new OperationResult.Appended(view.append(append.prefix(), append.value()));
       }
+      case Operation.Increment increment -> {
+        view.increment(increment.key(), increment.delta());
+        return INCREMENTED;
+      }
       case Operation.Put put -> view.put(put.key(), put.value());
       case Operation.Delete delete -> view.delete(delete.key());
       case Operation.DeleteRange delete -> view.deleteRange(delete.range());
@@ -206,7 +211,7 @@ public record ConditionalTxn(
     OperationResult apply(Operation operation) {
       return switch (operation) {
         case Operation.Get get -> get(get);
-        case Operation.Put _, Operation.Append _ -> write(operation, view);
+        case Operation.Put _, Operation.Append _, Operation.Increment _ -> write(operation, view);
         case Operation.Delete delete -> delete(delete);
         case Operation.Scan scan -> scan(scan);
         case Operation.Add add -> add(add);
@@ -300,25 +305,14 @@ public record ConditionalTxn(
     private OperationResult add(Operation.Add add) {
       Key key = add.key();
       Entry entry = view.get(key);
-      long sum;
-      try {
-        sum = Math.addExact(DecimalValue.of(entry), add.delta());
-      } catch (ArithmeticException _) {
-        throw StoreErrors.notANumber(key, "plus this delta does not fit 64 bits.");
-      }
+      long sum = DecimalValue.sum(key, DecimalValue.of(entry), add.delta());
       if (sum < add.min()) {
         throw StoreErrors.numberOutOfRange(key, "below the min of", add.min());
       }
       if (sum > add.max()) {
         throw StoreErrors.numberOutOfRange(key, "above the max of", add.max());
       }
-      byte[] text = Long.toString(sum).getBytes(StandardCharsets.US_ASCII);
-      Value value =
-          entry == null
-              ? Value.wrap(text, null)
-              : Value.wrap(text, entry.value().contentType())
-                  .expiringAt(entry.value().expiresAtMs());
-      view.put(key, value);
+      view.put(key, DecimalValue.replacing(entry, sum));
       return new OperationResult.Added(sum);
     }
 

@@ -18,7 +18,7 @@ public sealed interface Operation {
    */
   default boolean isBlindWrite() {
     return switch (this) {
-      case Put _, Append _, Delete _ -> true;
+      case Put _, Append _, Delete _, Increment _ -> true;
       case DeleteRange delete -> !delete.countAll();
       case Get _, Scan _, Count _, Add _, Touch _, Pop _, Revert _, Enqueue _, Coordinate _ ->
           false;
@@ -30,7 +30,7 @@ public sealed interface Operation {
     return switch (this) {
       case Scan _, Count _, DeleteRange _, Revert _ -> true;
       case Pop pop -> pop.limit() >= MANY_KEYS;
-      case Get _, Put _, Append _, Delete _, Add _, Touch _, Enqueue _, Coordinate _ -> false;
+      case Get _, Put _, Append _, Delete _, Add _, Increment _, Touch _, Enqueue _, Coordinate _ -> false;
     };
   }
 
@@ -67,6 +67,9 @@ public sealed interface Operation {
    * is from {@code min} to {@code max}.
    */
   record Add(Key key, long delta, long min, long max) implements Operation {}
+
+  /** Adds to a decimal integer without reading it, see {@link io.varve.txn.WriteView#increment}. */
+  record Increment(Key key, long delta) implements Operation {}
 
   /** Sets the expiry of a key, see {@link Value#expiresAtMs}; does nothing if it is missing. */
   record Touch(Key key, long expiresAtMs) implements Operation {}

@@ -26,6 +26,9 @@ public sealed interface OperationResult {
   /** The result of an add; {@code sum} is the new value. */
   record Added(long sum) implements OperationResult {}
 
+  /** The result of an increment, whose sum only the commit knows. */
+  record Incremented() implements OperationResult {}
+
   /** The result of a count. */
   record Counted(long keys) implements OperationResult {}
 

@@ -106,6 +106,11 @@ final class ConditionalTxnTest {
     }
 
     @Override
+    public void increment(Key key, long delta) {
+      throw new UnsupportedOperationException("A map has no commit.");
+    }
+
+    @Override
     public Key append(Key prefix, Value value) {
       Key key = RevisionKey.pending(prefix, entries.size());
       put(key, value);

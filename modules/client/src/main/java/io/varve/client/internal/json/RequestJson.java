@@ -113,6 +113,8 @@ public final class RequestJson {
     } else if (operation instanceof VarveOperation.Add add) {
       JsonBody json = keyed(add.key()).and("delta", add.delta());
       return JsonBody.of("add", json.and("min", add.min()).and("max", add.max()));
+    } else if (operation instanceof VarveOperation.Increment increment) {
+      return JsonBody.of("increment", keyed(increment.key()).and("delta", increment.delta()));
     } else if (operation instanceof VarveOperation.ReadRange read) {
       return JsonBody.of("scan", range(read.scan()));
     } else if (operation instanceof VarveOperation.Count count) {

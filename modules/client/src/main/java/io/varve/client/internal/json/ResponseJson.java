@@ -182,7 +182,7 @@ public final class ResponseJson {
       case "count" -> new OperationResult.Counted(number(content, "keys"));
       case "touch" -> new OperationResult.Touched(isTrue(content, "touched"));
       case "enqueue" -> new OperationResult.Enqueued(content.required("id").stringValue());
-      case "acknowledge", "fence" -> new OperationResult.Written();
+      case "increment", "acknowledge", "fence" -> new OperationResult.Written();
       case "pop" -> popped(content, storeId);
       case "deleteRange" -> deletedRange(content);
       default -> throw new IllegalArgumentException("an unknown operation");
