@@ -50,15 +50,6 @@
       <artifactId>shedlock-spring</artifactId>
       <version>6.10.0</version>
     </dependency>
-    <!-- For @Retryable, which Spring itself has from version 7 on. -->
-    <dependency>
-      <groupId>org.springframework.retry</groupId>
-      <artifactId>spring-retry</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-aop</artifactId>
-    </dependency>
     <!-- For LockRegistry. -->
     <dependency>
       <groupId>org.springframework.integration</groupId>
@@ -86,22 +77,6 @@
   <build>
     <directory>target/boot-3.5</directory>
     <plugins>
-      <!-- SpringRetry.java takes the place of RetryTransaction.java. -->
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <compileSourceRoots>
-                <root>${project.basedir}/src/main/java</root>
-                <root>${project.basedir}/src/boot-3.5/java</root>
-              </compileSourceRoots>
-              <excludes><exclude>**/RetryTransaction.java</exclude></excludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>

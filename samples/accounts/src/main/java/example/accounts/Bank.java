@@ -1,6 +1,7 @@
 package example.accounts;
 
 import io.varve.client.VarveScan;
+import io.varve.spring.RetryTransaction;
 import io.varve.spring.VarveTemplate;
 import java.util.Optional;
 import org.springframework.stereotype.Service;

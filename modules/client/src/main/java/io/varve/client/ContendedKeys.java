@@ -35,8 +35,15 @@ final class ContendedKeys {
   private final AtomicReferenceArray<@Nullable Contended> slots = new AtomicReferenceArray<>(SLOTS);
 
   private final Map<String, Contended> byLabel = new ConcurrentHashMap<>();
+
+  /** The conflict of a thread's last labeled transaction, if it had one. */
+  @SuppressWarnings("ThreadLocalUsage") // the keys belong to the store of one client
+  private final ThreadLocal<@Nullable Retry> conflicted = new ThreadLocal<>();
+
   private final LongSupplier nanoTime;
   private final Duration maxWait;
+
+  private record Retry(String label, @Nullable VarveKey key) {}
 
   private record Contended(VarveKey key, long conflictNanos) {}
 
@@ -58,12 +65,17 @@ final class ContendedKeys {
   /**
    * Returns the tracker of a transaction that its caller retries. Transactions with one label count
    * as attempts at the same work: after a conflict on a key, they take turns until one does not put
-   * that key.
+   * that key. A retry in the same thread always asks for the key of its own conflict.
    */
   Tracker track(String label) {
     Tracker tracker = new Tracker(label);
     Contended last = byLabel.get(label);
     tracker.lastConflict = last != null && isRecent(last) ? last.key() : null;
+    Retry previous = conflicted.get();
+    conflicted.remove();
+    if (previous != null && label.equals(previous.label())) {
+      tracker.lastConflict = previous.key();
+    }
     return tracker;
   }
 
@@ -120,10 +132,14 @@ final class ContendedKeys {
       if (label == null) {
         return;
       }
-      VarveKey key =
-          outcome instanceof CommitOutcome.Conflicted lost && !lost.conflicts().isEmpty()
-              ? lost.conflicts().get(0).key()
-              : hasPutLastConflict ? lastConflict : null;
+      VarveKey key = hasPutLastConflict ? lastConflict : null;
+      if (outcome instanceof CommitOutcome.Conflicted lost) {
+        noteConflicts(lost.conflicts());
+        key = lastConflict;
+        conflicted.set(new Retry(label, key));
+      } else {
+        end();
+      }
       if (key == null) {
         byLabel.remove(label);
       } else {

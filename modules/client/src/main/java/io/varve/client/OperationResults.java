@@ -28,8 +28,17 @@ public record OperationResults(List<OperationResult> list) {
     return ((OperationResult.Scanned) list.get(index)).entries();
   }
 
-  /** Returns the key that the append operation at {@code index} generated. */
+  /**
+   * Returns the key that the append operation at {@code index} generated.
+   *
+   * @throws IllegalStateException in an open transaction, where the key has no name yet
+   */
   public String appended(int index) {
+    if (list.get(index) instanceof OperationResult.Written) {
+      throw new IllegalStateException(
+          "The operation has generated no key. In an open transaction, an appended key has no name"
+              + " yet; take it from generatedKeys() of the outcome of commit().");
+    }
     return ((OperationResult.Appended) list.get(index)).key();
   }
 

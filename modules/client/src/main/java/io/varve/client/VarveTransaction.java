@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import java.util.HashMap;
 import io.varve.client.internal.Internal;
 import io.varve.client.internal.http.Call;
 import io.varve.client.internal.http.RequestPaths;
@@ -54,6 +55,9 @@ public final class VarveTransaction implements TransactionView, AutoCloseable {
   /** The savepoint of a transaction that has not been used yet, which needs no request. */
   private static final int START = 0;
 
+  /** Where a generated key sorts within its prefix until the commit. */
+  private static final String PENDING_REVISION = "9999999999999999-";
+
   private static final String[] OUTCOMES =
       Stream.concat(ServerTransaction.ENDED.stream(), Stream.of(VarveProblem.WRONG_STEP))
           .toArray(String[]::new);
@@ -69,6 +73,11 @@ public final class VarveTransaction implements TransactionView, AutoCloseable {
   private final List<VarveOperation> waiting = new ArrayList<>();
 
   private final List<Runnable> afterCommit = new ArrayList<>();
+
+  /** The prefixes of {@link #append}, each with the last savepoint before its first use. */
+  private final Map<String, Integer> appended = new HashMap<>();
+
+  private int lastSavepoint = START;
   private long waitingBytes;
   private boolean hasWritten;
 
@@ -155,12 +164,26 @@ public final class VarveTransaction implements TransactionView, AutoCloseable {
 
   @Override
   public Stream<VarveEntry> scan(VarveScan scan) {
+    requireNamedKeys(scan);
     return reader().scan(scan);
   }
 
   @Override
   public Stream<VarveKey> keys(VarveScan scan) {
+    requireNamedKeys(scan);
     return reader().keys(scan);
+  }
+
+  private void requireNamedKeys(VarveScan scan) {
+    for (String prefix : appended.keySet()) {
+      if (scan.intersection(VarveScan.prefix(prefix + PENDING_REVISION)).isPresent()) {
+        throw new IllegalStateException(
+            "This scan would miss the keys that the transaction has appended to "
+                + prefix
+                + ", because they get their names at the commit. Scan before the append or after"
+                + " the commit; a test must therefore commit, and not roll back.");
+      }
+    }
   }
 
   /**
@@ -191,7 +214,8 @@ public final class VarveTransaction implements TransactionView, AutoCloseable {
       hasStartSavepoint = true;
       return START;
     }
-    return createSavepoint(sendWaiting());
+    lastSavepoint = createSavepoint(sendWaiting());
+    return lastSavepoint;
   }
 
   private int createSavepoint(String path) {
@@ -223,6 +247,8 @@ public final class VarveTransaction implements TransactionView, AutoCloseable {
           Call.of(
               "POST", begun().path() + "/savepoints/" + number + "/rollback", Call.Kind.UNKEYED));
     }
+    lastSavepoint = savepoint;
+    appended.values().removeIf(before -> before >= savepoint);
     afterCommit.clear();
     clearWaiting(); // creating a savepoint empties the buffer, so these writes came later
   }
@@ -244,6 +270,12 @@ public final class VarveTransaction implements TransactionView, AutoCloseable {
   @Override
   public void delete(VarveKey key) {
     write(new VarveOperation.Delete(key), key.length());
+  }
+
+  @Override
+  public void append(String prefix, VarveValue value) {
+    write(VarveOperation.append(prefix, value), prefix.length() + value.length());
+    appended.putIfAbsent(prefix, lastSavepoint);
   }
 
   @Override

@@ -19,6 +19,7 @@ final class BoundTransaction extends ResourceHolderSupport implements Transactio
   private final VarveTransaction transaction;
   private @Nullable DataAccessException failure;
   private boolean hasEnded;
+  private boolean isCommitted;
   private int savepoints;
   private boolean hasInnerTransaction;
   private @Nullable BoundTransaction outer;
@@ -149,6 +150,15 @@ final class BoundTransaction extends ResourceHolderSupport implements Transactio
 
   boolean hasEnded() {
     return hasEnded;
+  }
+
+  void markCommitted() {
+    isCommitted = true;
+  }
+
+  /** Whether this transaction has ended, and is not known to have committed. */
+  boolean hasFailed() {
+    return hasEnded && !isCommitted;
   }
 
   /** Rethrows the transient failure of an earlier call, if a call has failed in that way. */

@@ -1,5 +1,6 @@
 package io.varve.spring;
 
+import java.time.Instant;
 import io.varve.client.ConditionalTransaction;
 import io.varve.client.EntryReader;
 import io.varve.client.TransactionView;
@@ -43,12 +44,33 @@ import tools.jackson.databind.json.JsonMapper;
 public final class VarveTemplate implements EntryReader {
   private final VarveClient client;
 
+  /** The state that a result of {@link #at} reads; null for an ordinary template. */
+  private final @Nullable EntryReader past;
+
   /**
    * Creates a template that takes part in the transactions of the {@link VarveTransactionManager}
    * that uses the same client.
    */
   public VarveTemplate(VarveClient client) {
+    this(client, null);
+  }
+
+  private VarveTemplate(VarveClient client, @Nullable EntryReader past) {
     this.client = client;
+    this.past = past;
+  }
+
+  /**
+   * Returns a reader of the state at a revision. The reader is not part of any transaction, and
+   * fails if the retention no longer covers the revision.
+   */
+  public EntryReader at(long revision) {
+    return new VarveTemplate(client, client.at(revision));
+  }
+
+  /** Returns a reader of the state at a time; see {@link #at(long)}. */
+  public EntryReader at(Instant time) {
+    return new VarveTemplate(client, client.at(time));
   }
 
   @Override
@@ -107,6 +129,22 @@ public final class VarveTemplate implements EntryReader {
   }
 
   /**
+   * Writes to a new key that ends with the revision of the commit; see {@link
+   * TransactionView#append}. A {@link VarveValue} is stored unchanged, and any other object is
+   * converted to JSON.
+   */
+  public void append(String prefix, Object value) {
+    VarveValue stored = toValue(value);
+    write(
+        transaction -> transaction.append(prefix, stored),
+        () -> client.run(ConditionalTransaction.of(VarveOperation.append(prefix, stored))));
+  }
+
+  private VarveValue toValue(Object object) {
+    return object instanceof VarveValue value ? value : translating(() -> client.toJson(object));
+  }
+
+  /**
    * Adds a job to a queue. A {@link VarveValue} is stored unchanged, and any other object is
    * converted to JSON.
    *
@@ -118,8 +156,7 @@ public final class VarveTemplate implements EntryReader {
    *     expiry
    */
   public void enqueue(String queue, Object job) {
-    VarveOperation addition =
-        client.queue(queue).addition(job instanceof VarveValue value ? value : client.toJson(job));
+    VarveOperation addition = client.queue(queue).addition(toValue(job));
     Runnable alone = () -> client.run(ConditionalTransaction.of(addition));
     BoundTransaction bound = BoundTransaction.of(client);
     if ((bound == null || bound.hasInnerTransaction())
@@ -182,8 +219,13 @@ public final class VarveTemplate implements EntryReader {
   }
 
   private <T> T read(Function<EntryReader, T> call) {
-    BoundTransaction bound = BoundTransaction.of(client);
-    return translating(() -> call.apply(bound == null ? client : bound.transaction()));
+    BoundTransaction bound = joined();
+    EntryReader outside = past == null ? client : past;
+    return translating(() -> call.apply(bound == null ? outside : bound.transaction()));
+  }
+
+  private @Nullable BoundTransaction joined() {
+    return past == null ? BoundTransaction.of(client) : null;
   }
 
   private void write(Consumer<TransactionView> inTransaction, Runnable alone) {
@@ -228,7 +270,7 @@ public final class VarveTemplate implements EntryReader {
    * a later page.
    */
   private <T> Stream<T> translatingPages(Stream<T> stream) {
-    BoundTransaction bound = BoundTransaction.of(client);
+    BoundTransaction bound = joined();
     Spliterator<T> source = stream.spliterator();
     return StreamSupport.stream(
         new Spliterators.AbstractSpliterator<T>(Long.MAX_VALUE, Spliterator.ORDERED) {
@@ -246,7 +288,7 @@ public final class VarveTemplate implements EntryReader {
   }
 
   private RuntimeException translate(VarveException e) {
-    BoundTransaction bound = BoundTransaction.of(client);
+    BoundTransaction bound = joined();
     return bound == null ? ExceptionTranslation.of(e) : bound.failed(e);
   }
 }

@@ -1,5 +1,8 @@
 package io.varve.spring;
 
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.context.annotation.Role;
+import org.springframework.aop.Advisor;
 import io.varve.client.VarveClient;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -73,6 +76,12 @@ public final class VarveTransactionAutoConfiguration {
     listeners.orderedStream().forEach(manager::addListener);
     Binder.get(environment).bindOrCreate("spring.transaction", Defaults.class).applyTo(manager);
     return manager;
+  }
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static Advisor varveRetryAdvisor() {
+    return RetryInterceptor.advisor();
   }
 
   @Bean

@@ -1,5 +1,7 @@
 package io.varve.spring;
 
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ClassUtils;
 import static java.util.Objects.requireNonNull;
 
 import io.varve.client.CommitOutcome;
@@ -24,8 +26,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * transactions are supported. The isolation level {@code SERIALIZABLE} maps to Varve's serializable
  * isolation, and all weaker levels map to snapshot isolation. Thread-safe.
  *
- * <p>A conflict throws {@link org.springframework.dao.OptimisticLockingFailureException}, and the
- * manager does not retry the transaction. If it is unknown whether a commit was applied, the
+ * <p>A conflict throws {@link org.springframework.dao.OptimisticLockingFailureException}, and only
+ * {@link RetryTransaction} retries the transaction. If it is unknown whether a commit was applied, the
  * manager throws {@link org.springframework.transaction.HeuristicCompletionException}.
  */
 public final class VarveTransactionManager extends AbstractPlatformTransactionManager {
@@ -75,6 +77,7 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
     var bound = new BoundTransaction(client.begin(options(definition)));
     ((TransactionObject) transaction).bound = bound;
     bound.bind(client);
+    RetryInterceptor.noteBegun(bound);
   }
 
   @Override
@@ -103,14 +106,22 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
     int seconds = determineTimeout(definition);
     Duration timeout =
         seconds == TransactionDefinition.TIMEOUT_DEFAULT ? null : Duration.ofSeconds(seconds);
-    String label =
-        definition instanceof TransactionAttribute attribute
-            ? attribute.getLabels().stream()
-                .findFirst()
-                .map(text -> text.substring(0, Math.min(text.length(), MAX_LABEL_CHARS)))
-                .orElse(null)
-            : null;
+    String label = label(definition);
+    label = label.substring(0, Math.min(label.length(), MAX_LABEL_CHARS));
     return new TransactionOptions(isolation, definition.isReadOnly(), timeout, label, null);
+  }
+
+  /** Every transaction gets a label, because those with one label take turns after a conflict. */
+  private static String label(TransactionDefinition definition) {
+    if (definition instanceof TransactionAttribute attribute && !attribute.getLabels().isEmpty()) {
+      return attribute.getLabels().iterator().next();
+    }
+    String name = definition.getName();
+    if (name == null) {
+      return ClassUtils.getShortName(TransactionTemplate.class);
+    }
+    // The name of a method begins with its package, which each commit would store.
+    return name.substring(name.lastIndexOf('.', name.lastIndexOf('.') - 1) + 1);
   }
 
   @Override
@@ -139,6 +150,7 @@ public final class VarveTransactionManager extends AbstractPlatformTransactionMa
     } else if (outcome instanceof CommitOutcome.RolledBack rolledBack) {
       throw ExceptionTranslation.rolledBack(rolledBack.problem());
     }
+    bound.markCommitted();
   }
 
   /**

@@ -1,5 +1,17 @@
 package io.varve.spring;
 
+import io.varve.client.watch.WatchEvent;
+import io.varve.client.watch.WatchStream;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.varve.client.TransactionWork;
+import io.varve.client.TransactionView;
+import java.util.function.Consumer;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -51,6 +63,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @ExtendWith(SharedServer.Resolver.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class TransactionsIT {
+  private static final Logger LOG = LoggerFactory.getLogger(TransactionsIT.class);
+  private static final int PAYMENTS = 800;
   private static final VarveScan ALL = VarveScan.prefix("tx/");
 
   private final AnnotationConfigApplicationContext context =
@@ -101,6 +115,18 @@ final class TransactionsIT {
 
     @Transactional(timeout = 1)
     public void oneSecond(Runnable work) {
+      work.run();
+    }
+
+    @RetryTransaction
+    @Transactional
+    public void untilCommitted(Runnable work) {
+      work.run();
+    }
+
+    @RetryTransaction
+    @Transactional(propagation = Propagation.REQUIRES_NEW)
+    public void newUntilCommitted(Runnable work) {
       work.run();
     }
 
@@ -164,6 +190,171 @@ final class TransactionsIT {
         });
     assertThat(other.scan(ALL).map(VarveEntry::revision).distinct()).hasSize(1);
     assertThat(committed()).containsExactly("a", "b");
+  }
+
+  /** Counts its runs, and makes the first two of them conflict. */
+  private Runnable conflictingTwice(AtomicInteger runs) {
+    return () -> {
+      varve.put("tx/seen", varve.get("tx/busy").map(VarveEntry::text).orElse(""));
+      if (runs.incrementAndGet() <= 2) {
+        CompletableFuture.runAsync(() -> other.put("tx/busy", runs.toString())).join();
+      }
+    };
+  }
+
+  @Test
+  void retryTransaction_repeatsTheMethodThatBeganTheTransaction() {
+    var outer = new AtomicInteger();
+    var inner = new AtomicInteger();
+    in.untilCommitted(
+        () -> {
+          outer.incrementAndGet();
+          in.untilCommitted(conflictingTwice(inner));
+        });
+    assertThat(List.of(outer.get(), inner.get())).containsExactly(3, 3);
+    assertThat(committed()).containsExactly("2", "2");
+
+    inner.set(0);
+    in.required(() -> in.newUntilCommitted(conflictingTwice(inner)));
+    assertThat(inner).hasValue(3);
+  }
+
+  @Test
+  void retryTransaction_repeatsNeitherACommittedNorAJoinedMethod() {
+    var runs = new AtomicInteger();
+    Runnable fails =
+        () -> {
+          runs.incrementAndGet();
+          throw new OptimisticLockingFailureException("elsewhere");
+        };
+    var callback =
+        new TransactionSynchronization() {
+          @Override
+          public void afterCommit() {
+            fails.run();
+          }
+        };
+
+    assertThatThrownBy(
+            () ->
+                in.untilCommitted(
+                    () -> TransactionSynchronizationManager.registerSynchronization(callback)))
+        .hasMessage("elsewhere");
+    assertThatThrownBy(() -> in.required(() -> in.untilCommitted(fails))).hasMessage("elsewhere");
+    assertThat(runs).hasValue(2);
+  }
+
+  @Test
+  void commit_isLabeledWithItsMethod() {
+    in.required(() -> put("a"));
+    long revision = other.get("tx/a").orElseThrow().revision();
+    try (WatchStream commits = other.watch(ALL).after(revision - 1).open()) {
+      assertThat(((WatchEvent.Commit) commits.next()).label()).isEqualTo("TransactionsIT$Methods.required");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void paymentsIntoOneAccount_needNoMoreAttemptsThanWithTransact(boolean readsItFirst) {
+    var attempts = new AtomicInteger();
+    Consumer<TransactionView> pay =
+        transaction -> {
+          attempts.incrementAndGet();
+          if (!readsItFirst) {
+            assertThat(transaction.get("tx/payer")).isEmpty();
+          }
+          transaction.update("tx/shop", Long.class, 0L, balance -> balance + 1);
+        };
+    TransactionWork<Boolean, RuntimeException> work =
+        transaction -> {
+          pay.accept(transaction);
+          return true;
+        };
+
+    inSixteenThreads(() -> other.transact(work));
+    int ofTransact = attempts.getAndSet(0);
+    inSixteenThreads(() -> in.untilCommitted(() -> varve.execute(work)));
+
+    LOG.info("{} attempts with transact, {} with @Transactional", ofTransact, attempts);
+    assertThat(attempts.get()).isLessThanOrEqualTo(ofTransact * 6 / 5);
+    assertThat(varve.get("tx/shop", Integer.class)).contains(2 * PAYMENTS);
+  }
+
+  @Test
+  void increments_ofOneAccount_neverConflict() {
+    inSixteenThreads(
+        () ->
+            in.required(
+                () -> {
+                  assertThat(varve.get("tx/payer")).isEmpty();
+                  varve.increment("tx/shop", 2);
+                }));
+    varve.increment("tx/shop", 1);
+    assertThat(varve.get("tx/shop", Integer.class)).contains(2 * PAYMENTS + 1);
+  }
+
+  private static void inSixteenThreads(Runnable payment) {
+    try (ExecutorService threads = Executors.newFixedThreadPool(16)) {
+      Stream.generate(() -> CompletableFuture.runAsync(payment, threads))
+          .limit(PAYMENTS)
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
+  }
+
+  @Test
+  void increment_ofText_failsTheCommitOnce() {
+    put("text");
+    var runs = new AtomicInteger();
+    assertThatThrownBy(
+            () ->
+                in.untilCommitted(
+                    () -> {
+                      put("run " + runs.incrementAndGet());
+                      varve.increment("tx/text", 1);
+                    }))
+        .isInstanceOf(DataIntegrityViolationException.class)
+        .hasMessageContaining("tx/text does not hold a decimal integer");
+    assertThat(runs).hasValue(1);
+    assertThat(committed()).containsExactly("text");
+  }
+
+  @Test
+  void append_commitsInOrder_andAScanThatWouldMissItExplainsWhy() {
+    varve.append("tx/log/", 1);
+    in.required(
+        () -> {
+          assertRolledBack(
+              () ->
+                  in.nested(
+                      () -> {
+                        varve.append("tx/log/", 0);
+                        throw new ArithmeticException();
+                      }));
+          String first = varve.keys(ALL).findFirst().orElseThrow().text();
+          varve.append("tx/log/", 2);
+          assertThat(varve.count(ALL)).isEqualTo(2);
+          assertThat(varve.scan(VarveScan.key(first))).hasSize(1);
+          assertThatThrownBy(() -> varve.scan(ALL))
+              .hasMessageContaining("get their names at the commit");
+          var third = VarveOperation.append("tx/log/", VarveValue.text("3"));
+          assertThatThrownBy(() -> varve.execute(transaction -> transaction.run(third).appended(0)))
+              .hasMessageContaining("has no name yet");
+        });
+    assertThat(committed()).containsExactly("1", "2", "3");
+  }
+
+  @Test
+  void at_readsThePast_outsideTheTransaction() {
+    long revision = other.put("tx/a", "old").revision();
+    in.required(
+        () -> {
+          put("a");
+          assertThat(varve.at(revision).scan(ALL).map(VarveEntry::text)).containsExactly("old");
+          assertThatThrownBy(() -> varve.at(revision + 1_000_000).get("tx/a"))
+              .isInstanceOf(InvalidDataAccessApiUsageException.class);
+        });
+    assertThat(committed()).containsExactly("a");
   }
 
   @Test
