@@ -106,7 +106,7 @@ final class ListenerIT {
   static final class Types {
     final List<Object> values = new CopyOnWriteArrayList<>();
 
-    @VarveListener("${queue}/text")
+    @VarveListener("${texts:${queue}/unused, ${queue}/text}")
     void text(String text) {
       values.add(text);
     }

@@ -11,7 +11,6 @@ import io.varve.client.VarveEntry;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveScan;
 import io.varve.client.queue.VarveQueue;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +37,6 @@ import org.slf4j.LoggerFactory;
 final class KilledWorkersIT {
   private static final Logger LOG = LoggerFactory.getLogger(KilledWorkersIT.class);
   private static final String QUEUE = "pay/orders-to-ship";
-  private static final Path STARTER = Path.of("modules", "spring-boot-starter", "target");
   private static final int JOBS = 10_000;
   private static final Duration OUTAGE = Duration.ofSeconds(10);
   private static final Duration PATIENCE = ServerProcess.PATIENCE.multipliedBy(4);
@@ -115,27 +113,8 @@ final class KilledWorkersIT {
 
   private void startWorker() throws IOException {
     workers.add(
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                String.join(
-                    File.pathSeparator,
-                    STARTER.resolve("test-classes").toString(),
-                    STARTER.resolve("classes").toString(),
-                    Files.readString(STARTER.resolve("test-classpath.txt"))),
-                "io.varve.spring.WorkerApplication",
-                "--varve.client.url=" + installation.url(),
-                "--varve.client.token=" + Account.PAY.token(),
-                "--varve.client.ssl-bundle=proxy",
-                "--spring.ssl.bundle.pem.proxy.truststore.certificate=file:"
-                    + installation.authority("proxy"),
-                "--outage=" + temp.resolve("outage"))
-            .redirectErrorStream(true)
-            .redirectOutput(log(workers.size()).toFile())
-            .start());
+        StarterApplication.start(
+            "WorkerApplication", installation, log(workers.size()), "--outage=" + temp.resolve("outage")));
   }
 
   private Path log(int worker) {

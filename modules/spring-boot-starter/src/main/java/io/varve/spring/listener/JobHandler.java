@@ -2,19 +2,16 @@ package io.varve.spring.listener;
 
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
-import io.varve.client.TransactionOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.queue.QueueJob;
 import io.varve.spring.VarveTemplate;
 import io.varve.spring.VarveTransactionManager;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.dao.TransientDataAccessException;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionTimedOutException;
-import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
 
 /**
  * Runs a {@link ListenerMethod} for a delivered job, and then acknowledges, fails or releases the
@@ -93,7 +90,7 @@ final class JobHandler {
   }
 
   private boolean run(QueueJob job) throws Throwable {
-    invoke(job);
+    method.invoke(client, job);
     return job.acknowledge();
   }
 
@@ -102,14 +99,10 @@ final class JobHandler {
    * an outage, in which case the job has been released.
    */
   private boolean runInTransaction(QueueJob job) throws Throwable {
-    var definition = new DefaultTransactionAttribute();
-    // After a conflict, transactions with the same label take turns.
-    definition.setLabels(List.of("listener " + settings.queue()));
-    definition.setName("@VarveListener " + settings.queue());
-    definition.setTimeout(Math.toIntExact(TransactionOptions.LONGEST_TIMEOUT.toSeconds()));
-    TransactionStatus status = transactions.getTransaction(definition);
+    TransactionStatus status =
+        transactions.getTransaction(ListenerMethod.transaction(settings.queue()));
     try {
-      invoke(job);
+      method.invoke(client, job);
       template.execute(
           transaction -> {
             job.acknowledge(transaction);
@@ -126,14 +119,6 @@ final class JobHandler {
       LOG.debug(name(job) + " was not committed, and is delivered again.", e);
       job.release();
       return false;
-    }
-  }
-
-  private void invoke(QueueJob job) throws Throwable {
-    try {
-      method.invoke(client, job);
-    } finally {
-      boolean unused = Thread.interrupted(); // an interrupt would abort later requests
     }
   }
 

@@ -1,5 +1,8 @@
 package io.varve.spring.listener;
 
+import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
+import org.springframework.transaction.TransactionDefinition;
+import io.varve.client.TransactionOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.VarveValue;
@@ -17,7 +20,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ReflectionUtils;
 import tools.jackson.core.JacksonException;
 
-/** Calls the method of a {@link VarveListener} with the arguments for a job. Thread-safe. */
+/** Calls the method of a listener. Thread-safe. */
 final class ListenerMethod {
   private final Object bean;
   private final Method method;
@@ -27,13 +30,13 @@ final class ListenerMethod {
    * Checks the signature of {@code declared}.
    *
    * @param bean the bean, which may be a proxy
-   * @throws IllegalArgumentException if the method cannot handle jobs
+   * @throws IllegalArgumentException if the method cannot be that of a listener
    */
   ListenerMethod(Object bean, Method declared) {
     if (declared.getReturnType() != void.class
         || AnnotatedElementUtils.hasAnnotation(declared, Async.class)) {
       throw new IllegalArgumentException(
-          "The method must return void and must not be @Async, because the job is acknowledged when"
+          "The method must return void and must not be @Async, because its work counts as done when"
               + " it returns.");
     }
     Class<?> owner = AopProxyUtils.ultimateTargetClass(bean);
@@ -51,21 +54,40 @@ final class ListenerMethod {
     ReflectionUtils.makeAccessible(method);
   }
 
+  /** Returns the definition of the transactions of the listener with this name. */
+  static TransactionDefinition transaction(String name) {
+    var definition = new DefaultTransactionAttribute();
+    definition.setLabels(List.of("listener " + name));
+    definition.setName("@VarveListener " + name);
+    definition.setTimeout(Math.toIntExact(TransactionOptions.LONGEST_TIMEOUT.toSeconds()));
+    return definition;
+  }
+
+  List<Type> parameters() {
+    return parameters;
+  }
+
   /**
-   * Calls the method, and rethrows any exception from the method.
+   * Calls the method with a job, and rethrows any exception from the method.
    *
    * @throws RejectJobException if the value of the job cannot be converted to the type of the
    *     parameter
    */
   void invoke(VarveClient client, QueueJob job) throws Throwable {
-    Object[] arguments =
+    call(
         parameters.stream()
             .map(type -> type.equals(QueueJob.class) ? job : convert(client, job.value(), type))
-            .toArray();
+            .toArray());
+  }
+
+  /** Calls the method, and rethrows any exception from the method. */
+  void call(Object... arguments) throws Throwable {
     try {
       method.invoke(bean, arguments);
     } catch (InvocationTargetException e) {
       throw e.getTargetException();
+    } finally {
+      boolean unused = Thread.interrupted(); // an interrupt would abort later requests
     }
   }
 

@@ -1,5 +1,6 @@
 package io.varve.spring.listener;
 
+import org.springframework.util.StringUtils;
 import io.varve.client.queue.RedeliveryPolicy;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +34,7 @@ record ListenerSettings(
   static List<ListenerSettings> of(VarveListener listener, Function<String, List<String>> values) {
     UnaryOperator<String> resolver = text -> only(text, values.apply(text));
     List<String> queues =
-        Stream.of(listener.queues()).map(values).flatMap(List::stream).distinct().toList();
+        Stream.of(listener.queues()).flatMap(text -> queuesOf(text, values.apply(text))).distinct().toList();
     if (queues.isEmpty()) {
       throw new IllegalArgumentException("The annotation names no queue.");
     }
@@ -55,7 +56,14 @@ record ListenerSettings(
         .toList();
   }
 
-  private static String only(String text, List<String> values) {
+  /** Only a property is split at commas, because the name of a queue may contain one. */
+  private static Stream<String> queuesOf(String text, List<String> values) {
+    return text.contains("${") && !text.contains("#{")
+        ? Stream.of(StringUtils.tokenizeToStringArray(only(text, values), ","))
+        : values.stream();
+  }
+
+  static String only(String text, List<String> values) {
     if (values.size() != 1) {
       throw new IllegalArgumentException(
           text + " must stand for one value, not for " + values + '.');
@@ -70,7 +78,7 @@ record ListenerSettings(
     return Integer.parseInt(text);
   }
 
-  private static boolean flag(String attribute, String text) {
+  static boolean flag(String attribute, String text) {
     if (!text.matches("(?i)true|false")) {
       throw new IllegalArgumentException(
           attribute + " must be true or false, not \"" + text + "\".");

@@ -2,9 +2,6 @@ package io.varve.spring.listener;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.client.VarveException;
-import io.varve.client.queue.QueueConsumer;
-import io.varve.client.queue.QueueJob;
-import io.varve.client.queue.VarveQueue;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,58 +9,55 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantLock;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The threads of one listener on one queue. Each start of the listener creates a new instance.
+ * The threads of one listener, which repeat its work through all failures. Each start of the listener creates a new instance.
  * Thread-safe.
  */
-final class ListenerThreads {
-  private static final Log LOG = LogFactory.getLog(ListenerThreads.class);
+abstract class ListenerThreads {
+  static final Log LOG = LogFactory.getLog(ListenerThreads.class);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
-  private final VarveQueue queue;
-  private final ListenerSettings settings;
-  private final JobHandler handler;
+  private final String name;
+  private final int concurrency;
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
   /**
-   * Held while the consumer is being opened. This is a separate lock, because opening can take long
-   * and must not block a stop.
-   */
-  private final ReentrantLock opening = new ReentrantLock();
-
-  /**
-   * The reason why no jobs can be taken at present, kept so that the reason is logged only once.
-   * Empty while jobs can be taken.
+   * The reason why the listener cannot work at present, kept so that the reason is logged only
+   * once. Empty while it works.
    */
   private final AtomicReference<String> problem = new AtomicReference<>("");
 
   @GuardedBy("this")
   private final Set<Thread> threads = new HashSet<>();
 
+  /** The threads that run the listener's method, each with what gives its work up. */
   @GuardedBy("this")
-  private final Map<Thread, QueueJob> running = new HashMap<>();
-
-  @GuardedBy("this")
-  private @Nullable QueueConsumer consumer;
+  private final Map<Thread, Runnable> running = new HashMap<>();
 
   @GuardedBy("this")
   private boolean isStopped;
 
-  ListenerThreads(VarveQueue queue, ListenerSettings settings, JobHandler handler) {
-    this.queue = queue;
-    this.settings = settings;
-    this.handler = handler;
+  ListenerThreads(String name, int concurrency) {
+    this.name = name;
+    this.concurrency = concurrency;
   }
+
+  /** Waits for work, and does it between {@link #begin} and {@link #finish}. */
+  abstract void handleNext() throws InterruptedException;
+
+  /** Logs a failure of {@link #handleNext} that differs from the previous one. */
+  abstract void warn(RuntimeException failure);
+
+  /** Called once when the listener stops, with the lock of this object. */
+  void onStop() {}
 
   /** Starts the threads, which connect in the background. They keep the JVM alive. */
   synchronized void start() {
-    for (int i = 1; i <= settings.concurrency(); i++) {
-      Thread thread = new Thread(this::work, "varve-" + queue.name() + '-' + i);
+    for (int i = 1; i <= concurrency; i++) {
+      Thread thread = new Thread(this::work, "varve-" + name + '-' + i);
       thread.setDaemon(false);
       threads.add(thread);
       thread.start();
@@ -83,7 +77,7 @@ final class ListenerThreads {
         }
       }
     } catch (InterruptedException e) {
-      // Only a stop interrupts a thread that has no job.
+      // Only a stop interrupts a thread that has no work.
     } finally {
       if (leave()) {
         ended.complete(true);
@@ -91,83 +85,30 @@ final class ListenerThreads {
     }
   }
 
-  private void handleNext() throws InterruptedException {
-    QueueJob job = take(consumer());
-    if (!begin(job)) {
-      job.release(Duration.ZERO);
-      return;
-    }
-    try {
-      problem.set("");
-      handler.handle(job);
-    } finally {
-      finish();
-    }
-  }
-
-  private QueueJob take(QueueConsumer open) throws InterruptedException {
-    try {
-      return open.take();
-    } catch (IllegalStateException closed) {
-      forget(open); // unless this is a stop, the next attempt opens another consumer
-      throw closed;
-    }
-  }
-
-  private synchronized void forget(QueueConsumer closed) {
-    if (closed.equals(consumer)) {
-      consumer = null;
-    }
-  }
-
-  /**
-   * Returns the consumer that the threads share, and opens it if necessary. An open consumer
-   * recovers from outages by itself.
-   */
-  private QueueConsumer consumer() throws InterruptedException {
-    opening.lockInterruptibly();
-    try {
-      QueueConsumer open = openConsumer();
-      if (open == null) {
-        open = queue.consumer(settings.lease(), settings.policy());
-        adopt(open);
-        LOG.info(
-            "Taking jobs from %s; concurrency is %s."
-                .formatted(queue.name(), settings.concurrency()));
-      }
-      return open;
-    } finally {
-      opening.unlock();
-    }
-  }
-
   private void report(RuntimeException failure) {
     String reason = failure instanceof VarveException call ? call.code() : failure.toString();
     if (!problem.getAndSet(reason).equals(reason)) {
-      LOG.warn(
-          "Cannot take jobs from %s; retrying until it works. %s".formatted(queue.name(), failure));
+      warn(failure);
     }
   }
 
-  private synchronized @Nullable QueueConsumer openConsumer() {
-    return consumer;
+  final void noteRecovery() {
+    problem.set("");
   }
 
-  private synchronized void adopt(QueueConsumer opened) {
-    consumer = opened;
-    if (isStopped) {
-      opened.close();
-    }
-  }
-
-  private synchronized boolean begin(QueueJob job) {
+  /**
+   * Keeps a stop from interrupting this thread. Returns false if the listener has stopped already.
+   *
+   * @param giveUp runs if the work has not ended in time
+   */
+  final synchronized boolean begin(Runnable giveUp) {
     if (!isStopped) {
-      running.put(Thread.currentThread(), job);
+      running.put(Thread.currentThread(), giveUp);
     }
     return !isStopped;
   }
 
-  private synchronized void finish() {
+  final synchronized void finish() {
     running.remove(Thread.currentThread());
   }
 
@@ -181,21 +122,15 @@ final class ListenerThreads {
     return isStopped;
   }
 
-  boolean belongsTo(JobHandler other) {
-    return handler.equals(other);
-  }
-
   boolean hasEnded() {
     return ended.isDone();
   }
 
-  /** Stops taking jobs. The returned future completes when the running jobs have ended. */
+  /** Stops taking work. The returned future completes when the running work has ended. */
   synchronized CompletableFuture<Boolean> stop() {
     if (!isStopped) {
       isStopped = true;
-      if (consumer != null) {
-        consumer.close();
-      }
+      onStop();
       for (Thread thread : threads) {
         if (!running.containsKey(thread)) {
           thread.interrupt();
@@ -205,22 +140,16 @@ final class ListenerThreads {
     return ended;
   }
 
-  /**
-   * Stops taking jobs, returns the running jobs to the queue without counting an attempt, and
-   * interrupts their threads.
-   */
+  /** Stops taking work, gives the running work up, and interrupts its threads. */
   void abort() {
-    Map<Thread, QueueJob> unfinished;
+    Map<Thread, Runnable> unfinished;
     synchronized (this) {
       var unused = stop();
       unfinished = Map.copyOf(running);
     }
     unfinished.forEach(
-        (thread, job) -> {
-          LOG.warn(
-              "Job %s of %s has not ended in time, and returns to its queue. To wait longer, raise spring.lifecycle.timeout-per-shutdown-phase."
-                  .formatted(job.id(), queue.name()));
-          job.release(Duration.ZERO);
+        (thread, giveUp) -> {
+          giveUp.run();
           thread.interrupt();
         });
   }

@@ -1,5 +1,14 @@
 package io.varve.spring.listener;
 
+import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
+import java.lang.annotation.Annotation;
+import io.varve.client.lock.VarveLock;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.observation.ObservationRegistry;
 import io.varve.client.VarveClient;
@@ -27,7 +36,7 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds the methods annotated with {@link VarveListener}, and starts and stops their threads
+ * Finds the methods annotated with {@link VarveListener} or {@link VarveChangeListener}, and starts and stops their threads
  * together with the application. Thread-safe.
  *
  * <p>On shutdown, running jobs may continue for at most {@code
@@ -39,21 +48,24 @@ public final class VarveListenerRegistry
   private final ConfigurableListableBeanFactory beans;
   private final @Nullable VarveClient client;
   private final ObservationRegistry observations;
+  private final Set<String> projectionNames = ConcurrentHashMap.newKeySet();
 
   @GuardedBy("this")
   private final List<Listener> listeners = new ArrayList<>();
 
   /**
-   * The threads of the started listeners. The list includes stopped threads that are still running
+   * The threads of the started listeners. The map includes stopped threads that are still running
    * a job.
    */
   @GuardedBy("this")
-  private final List<ListenerThreads> started = new ArrayList<>();
+  private final Map<ListenerThreads, Listener> started = new HashMap<>();
 
   @GuardedBy("this")
   private boolean isRunning;
 
-  private record Listener(VarveQueue queue, ListenerSettings settings, JobHandler handler) {}
+  /** A listener, by the name of its queue or its own name. */
+  private record Listener(
+      String name, boolean startsAutomatically, Supplier<ListenerThreads> threads) {}
 
   VarveListenerRegistry(
       ConfigurableListableBeanFactory beans,
@@ -68,21 +80,47 @@ public final class VarveListenerRegistry
   public void afterSingletonsInstantiated() {
     for (String name : beans.getBeanNamesForType(Object.class)) {
       Class<?> type = ScopedProxyUtils.isScopedTarget(name) ? null : targetClass(name);
-      if (type != null
-          && AnnotationUtils.isCandidateClass(type, VarveListener.class)
-          && !type.getName().startsWith("org.springframework.")) {
-        MethodIntrospector.MetadataLookup<VarveListener> lookup =
-            method -> AnnotatedElementUtils.findMergedAnnotation(method, VarveListener.class);
-        try {
-          MethodIntrospector.selectMethods(type, lookup)
-              .forEach((method, listener) -> register(name, method, listener));
-        } catch (IllegalStateException e) {
-          if (!(e.getCause() instanceof LinkageError)) {
-            throw e;
-          }
-          // A method of this bean refers to a class that is not on the class path.
-        }
+      if (type != null && !type.getName().startsWith("org.springframework.")) {
+        find(name, type, VarveListener.class, this::addQueues);
+        find(name, type, VarveChangeListener.class, this::addProjection);
       }
+    }
+  }
+
+  private interface Registration<A> {
+    /** Throws {@link IllegalArgumentException} if the method or its annotation is invalid. */
+    void add(A annotation, Object bean, Method method);
+  }
+
+  private <A extends Annotation> void find(
+      String beanName, Class<?> type, Class<A> kind, Registration<A> registration) {
+    annotatedMethods(type, kind)
+        .forEach(
+            (method, annotation) -> {
+              try {
+                registration.add(annotation, beans.getBean(beanName), method);
+              } catch (IllegalArgumentException e) {
+                String place = method.getDeclaringClass().getName() + '.' + method.getName();
+                throw new IllegalStateException(
+                    "Cannot use @%s on %s. %s".formatted(kind.getSimpleName(), place, e.getMessage()),
+                    e);
+              }
+            });
+  }
+
+  private static <A extends Annotation> Map<Method, A> annotatedMethods(
+      Class<?> type, Class<A> kind) {
+    MethodIntrospector.MetadataLookup<A> lookup =
+        method -> AnnotatedElementUtils.findMergedAnnotation(method, kind);
+    try {
+      return AnnotationUtils.isCandidateClass(type, kind)
+          ? MethodIntrospector.selectMethods(type, lookup)
+          : Map.of();
+    } catch (IllegalStateException e) {
+      if (!(e.getCause() instanceof LinkageError)) {
+        throw e;
+      }
+      return Map.of(); // a method of this bean refers to a class that is not on the class path
     }
   }
 
@@ -92,28 +130,33 @@ public final class VarveListenerRegistry
     return AutoProxyUtils.determineTargetClass(beans, beans.containsBean(scoped) ? scoped : name);
   }
 
-  private void register(String beanName, Method method, VarveListener annotation) {
-
-    try {
-      var target = new ListenerMethod(beans.getBean(beanName), method);
-      for (ListenerSettings settings : ListenerSettings.of(annotation, this::valuesOf)) {
-        if (client != null) {
-          add(
-              new Listener(
-                  client.queue(settings.queue()),
-                  settings,
-                  new JobHandler(client, settings, target, observations)));
-        } else if (settings.startsAutomatically()) {
-          throw new IllegalArgumentException(
-              "The listener needs exactly one VarveClient bean. Set varve.client.url.");
-        }
-      }
-    } catch (IllegalArgumentException e) {
-      throw new IllegalStateException(
-          "Cannot use @VarveListener on %s.%s. %s"
-              .formatted(method.getDeclaringClass().getName(), method.getName(), e.getMessage()),
-          e);
+  private void addQueues(VarveListener annotation, Object bean, Method method) {
+    var target = new ListenerMethod(bean, method);
+    for (ListenerSettings settings : ListenerSettings.of(annotation, this::valuesOf)) {
+      add(
+          settings.queue(),
+          settings.startsAutomatically(),
+          varve -> {
+            VarveQueue queue = varve.queue(settings.queue());
+            var handler = new JobHandler(varve, settings, target, observations);
+            return () -> new QueueThreads(queue, settings, handler);
+          });
     }
+  }
+
+  private void addProjection(VarveChangeListener annotation, Object bean, Method method) {
+    UnaryOperator<String> resolver = text -> ListenerSettings.only(text, valuesOf(text));
+    Projection projection = Projection.of(annotation, bean, method, resolver);
+    if (!projectionNames.add(projection.name())) {
+      throw new IllegalArgumentException("Another listener is named " + projection.name() + '.');
+    }
+    add(
+        projection.name(),
+        ListenerSettings.flag("autoStartup", resolver.apply(annotation.autoStartup())),
+        varve -> {
+          VarveLock lock = varve.lock(projection.name());
+          return () -> new ProjectionThread(varve, lock, projection);
+        });
   }
 
   /** Replaces placeholders and expressions. An array or a collection stands for its elements. */
@@ -151,18 +194,26 @@ public final class VarveListenerRegistry
     return text.strip();
   }
 
-  private synchronized void add(Listener listener) {
-    listeners.add(listener);
+  private synchronized void add(
+      String name,
+      boolean startsAutomatically,
+      Function<VarveClient, Supplier<ListenerThreads>> threads) {
+    if (client != null) {
+      listeners.add(new Listener(name, startsAutomatically, threads.apply(client)));
+    } else if (startsAutomatically) {
+      throw new IllegalArgumentException(
+          "The listener needs exactly one VarveClient bean. Set varve.client.url.");
+    }
   }
 
   @Override
   public synchronized void start() {
     isRunning = true;
-    startAll(listeners.stream().filter(each -> each.settings().startsAutomatically()).toList());
+    startAll(listeners.stream().filter(Listener::startsAutomatically).toList());
   }
 
   /**
-   * Starts the listeners of a queue. Listeners that are already running are not affected.
+   * Starts the listeners of a queue, or the change listener of that name. Listeners that are already running are not affected.
    *
    * @throws IllegalArgumentException if the queue has no listener
    */
@@ -172,21 +223,26 @@ public final class VarveListenerRegistry
   }
 
   private synchronized void startAll(List<Listener> wanted) {
-    started.removeIf(ListenerThreads::hasEnded);
+    started.keySet().removeIf(ListenerThreads::hasEnded);
     for (Listener listener : wanted) {
-      if (started.stream()
-          .noneMatch(each -> each.belongsTo(listener.handler()) && !each.isStopped())) {
-        var threads =
-            new ListenerThreads(listener.queue(), listener.settings(), listener.handler());
-        started.add(threads);
+      if (threadsOf(List.of(listener)).stream().allMatch(ListenerThreads::isStopped)) {
+        ListenerThreads threads = listener.threads().get();
+        started.put(threads, listener);
         threads.start();
       }
     }
   }
 
+  private synchronized List<ListenerThreads> threadsOf(List<Listener> wanted) {
+    return started.entrySet().stream()
+        .filter(each -> wanted.contains(each.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
   private synchronized List<Listener> listenersOf(String queue) {
     List<Listener> found =
-        listeners.stream().filter(each -> each.queue().name().equals(queue)).toList();
+        listeners.stream().filter(each -> each.name().equals(queue)).toList();
     if (found.isEmpty()) {
       throw new IllegalArgumentException("No @VarveListener names the queue " + queue + '.');
     }
@@ -194,19 +250,14 @@ public final class VarveListenerRegistry
   }
 
   /**
-   * Stops the listeners of a queue from taking further jobs. This method does not wait for the
+   * Stops the listeners of a queue, or the change listener of that name. This method does not wait for the
    * running jobs.
    *
    * @return a future that completes when the running jobs of these listeners have ended
    * @throws IllegalArgumentException if the queue has no listener
    */
   public synchronized CompletableFuture<Void> stop(String queue) {
-    List<Listener> wanted = listenersOf(queue);
-    return stopAll(
-        started.stream()
-            .filter(
-                each -> wanted.stream().anyMatch(listener -> each.belongsTo(listener.handler())))
-            .toList());
+    return stopAll(threadsOf(listenersOf(queue)));
   }
 
   /** Stops all listeners, and waits until their running jobs have ended. */
@@ -222,7 +273,7 @@ public final class VarveListenerRegistry
 
   private synchronized CompletableFuture<Void> stopAll() {
     isRunning = false;
-    return stopAll(started);
+    return stopAll(threadsOf(listeners));
   }
 
   private static CompletableFuture<Void> stopAll(List<ListenerThreads> all) {
@@ -237,6 +288,6 @@ public final class VarveListenerRegistry
 
   @Override
   public synchronized void destroy() {
-    started.forEach(ListenerThreads::abort);
+    started.keySet().forEach(ListenerThreads::abort);
   }
 }

@@ -1,6 +1,7 @@
 /**
  * Handles the jobs of queues with methods that are annotated with {@link
- * io.varve.spring.listener.VarveListener}.
+ * io.varve.spring.listener.VarveListener}, and changes of keys with {@link
+ * io.varve.spring.listener.VarveChangeListener}.
  */
 @NullMarked
 package io.varve.spring.listener;
