@@ -51,6 +51,7 @@
     <!-- The service. -->
     <module>src</module>
     <module>modules/spring-boot-starter</module>
+    <module>modules/test-server</module>
     <module>modules/testcontainers</module>
   </modules>
 

@@ -110,10 +110,10 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- Only orders the build: SampleApplicationIT uses the jar of the starter. -->
+    <!-- Only orders the build: SampleApplicationIT uses this jar and that of the starter. -->
     <dependency>
       <groupId>io.varve</groupId>
-      <artifactId>varve-spring-boot-starter</artifactId>
+      <artifactId>varve-test-server</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

@@ -4,25 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.spring.VarveTemplate;
-import io.varve.testcontainers.VarveContainer;
+import io.varve.testserver.WithVarveServer;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
-import org.springframework.boot.test.context.TestConfiguration;
-import org.springframework.boot.testcontainers.service.connection.ServiceConnection;
-import org.springframework.context.annotation.Bean;
 
 @SpringBootTest
+@WithVarveServer
 class BankTest {
-  @TestConfiguration
-  static class Containers {
-    @Bean
-    @ServiceConnection
-    VarveContainer varve() {
-      return new VarveContainer(System.getProperty("varve.image", "varve"));
-    }
-  }
-
   @Autowired Bank bank;
 
   @Test

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Builds {@code samples/accounts} on Java 17, with its tests against the image, and runs two
+ * Builds {@code samples/accounts} on Java 17, with its tests against the test server and the image, and runs two
  * instances of it: one on Java 17, and one on Java 21.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -88,6 +88,7 @@ abstract class SampleApplicationContract {
             pom,
             "package",
             "-Dvarve.image=" + VarveImage.name(),
+            "-Dvarve.test.java-home=" + System.getProperty("java.home"),
             "-DargLine=-XX:TieredStopAtLevel=1");
   }
 
@@ -145,7 +146,7 @@ abstract class SampleApplicationContract {
 
   @Test
   void sample_passesItsTests_andRunsOnJava17And21() throws Exception {
-    assertThat(buildOutput).contains("Tests run: 3, Failures: 0, Errors: 0, Skipped: 0");
+    assertThat(buildOutput).contains("Tests run: 4, Failures: 0, Errors: 0, Skipped: 0");
     assertThat(logOf(samplePort)).contains("using Java 17", "Spring Boot ::", "(v" + bootVersion);
     assertThat(logOf(secondPort)).contains("using Java 21");
     assertThat(get(samplePort, "/actuator/health")).contains("\"varve\":{\"status\":\"UP\"");

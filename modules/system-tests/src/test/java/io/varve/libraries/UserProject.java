@@ -1,5 +1,6 @@
 package io.varve.libraries;
 
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,7 +38,7 @@ public final class UserProject {
         Path.of("modules/system-tests/target", sources.getFileName() + "-repository")
             .toAbsolutePath();
     install(Path.of("pom.xml"), "varve-parent", "pom");
-    for (String module : List.of("core", "client", "spring-boot-starter", "testcontainers")) {
+    for (String module : List.of("core", "client", "spring-boot-starter", "test-server", "testcontainers")) {
       install(Path.of("modules", module, "pom.xml"), "varve-" + module, "pom");
       install(jar(module, ""), "varve-" + module, "jar");
     }
@@ -73,7 +74,9 @@ public final class UserProject {
   private void install(Path file, String artifact, String extension) throws IOException {
     Path target = repository.resolve(Path.of("io", "varve", artifact, VERSION));
     Files.createDirectories(target);
-    Files.copy(file, target.resolve(artifact + '-' + VERSION + '.' + extension), REPLACE_EXISTING);
+    // Another test may be reading the same repository.
+    Path copy = Files.copy(file, Files.createTempFile(target, artifact, null), REPLACE_EXISTING);
+    Files.move(copy, target.resolve(artifact + '-' + VERSION + '.' + extension), ATOMIC_MOVE);
   }
 
   /** Runs Maven, and returns its output. */
