@@ -10,6 +10,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /** The HTTP interface of the bank. */
@@ -29,6 +30,17 @@ class BankController {
   @GetMapping("/accounts/{id}")
   ResponseEntity<Account> find(@PathVariable String id) {
     return ResponseEntity.of(bank.find(id));
+  }
+
+  @GetMapping("/accounts/{id}/statement")
+  Statement statement(
+      @PathVariable String id, @RequestParam(defaultValue = Statement.NEWEST) String before) {
+    return bank.statement(id, before, 20);
+  }
+
+  @PutMapping("/accounts/{id}/email/{email}")
+  void changeEmail(@PathVariable String id, @PathVariable String email) {
+    bank.changeEmail(id, email);
   }
 
   /** The caller chooses the id, and so can repeat a request whose outcome it does not know. */

@@ -20,6 +20,8 @@ class BankTest {
     bank.open("b", new Account("Grace", 0));
     bank.transfer("1", new Transfer("a", "b", 30));
     bank.transfer("1", new Transfer("a", "b", 30));
+    assertThatThrownBy(() -> bank.transfer("1", new Transfer("a", "b", 31)))
+        .hasMessageContaining("Another transfer");
     assertThat(bank.find("a")).contains(new Account("Ada", 70));
     assertThat(bank.find("b")).contains(new Account("Grace", 30));
   }
@@ -31,6 +33,32 @@ class BankTest {
     assertThatThrownBy(() -> bank.transfer("2", new Transfer("c", "d", 30)))
         .isInstanceOf(RefusedException.class);
     assertThat(bank.find("d")).contains(new Account("Grace", 0));
+  }
+
+  @Test
+  void statement_pagesBackward_throughTheLinesOfOneAccount() {
+    bank.open("f", new Account("Ada", 10));
+    bank.open("f/x", new Account("Grace", 0));
+    for (int i = 1; i <= 3; i++) {
+      bank.transfer("f" + i, new Transfer("f", "f/x", i));
+    }
+    Statement first = bank.statement("f", Statement.NEWEST, 2);
+    Statement second = bank.statement("f", first.next(), 2);
+    assertThat(first.lines()).extracting(Statement.Line::balance).containsExactly(4L, 7L);
+    assertThat(second.lines()).containsExactly(new Statement.Line("f1", -1, 9));
+    assertThat(second.next()).isNull();
+  }
+
+  @Test
+  void email_belongsToOneAccount_untilItIsChanged() {
+    bank.open("g", new Account("Ada", 0));
+    bank.open("h", new Account("Grace", 0));
+    bank.changeEmail("g", "ada@example.com");
+    assertThatThrownBy(() -> bank.changeEmail("h", "Ada@example.com"))
+        .isInstanceOf(RefusedException.class);
+    bank.changeEmail("g", "lovelace@example.com");
+    bank.changeEmail("h", "ada@example.com");
+    assertThat(bank.findByEmail("ada@example.com")).contains("h");
   }
 
   @Test

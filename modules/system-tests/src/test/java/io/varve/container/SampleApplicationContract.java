@@ -146,7 +146,7 @@ abstract class SampleApplicationContract {
 
   @Test
   void sample_passesItsTests_andRunsOnJava17And21() throws Exception {
-    assertThat(buildOutput).contains("Tests run: 4, Failures: 0, Errors: 0, Skipped: 0");
+    assertThat(buildOutput).contains("Tests run: 6, Failures: 0, Errors: 0, Skipped: 0");
     assertThat(logOf(samplePort)).contains("using Java 17", "Spring Boot ::", "(v" + bootVersion);
     assertThat(logOf(secondPort)).contains("using Java 21");
     assertThat(get(samplePort, "/actuator/health")).contains("\"varve\":{\"status\":\"UP\"");
