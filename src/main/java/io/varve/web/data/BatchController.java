@@ -106,7 +106,8 @@ record BatchController(
 
   @Schema(description = "Writes to apply in one commit.")
   record BatchRequest(
-      @Doc("Puts, increments, deletes and range deletes, in order.") @JsonDeserialize(as = OperationList.class)
+      @Doc("Puts, increments, deletes and range deletes, in order.")
+          @JsonDeserialize(as = OperationList.class)
           @Nullable List<@Nullable OperationJson> operations,
       @Doc(
               "A label for the commit. Other clients see the label when they conflict with this"

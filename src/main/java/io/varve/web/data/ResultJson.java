@@ -21,7 +21,7 @@ public record ResultJson(
     @Doc("The result of a delete.") @Nullable DeleteResult delete,
     @Doc("The result of a scan.") @Nullable ScanResult scan,
     @Doc("The result of an add.") @Nullable AddResult add,
-    @Doc("The result of an increment.") @Nullable IncrementResult increment,
+    @Doc("The result of an increment.") @Nullable PutResult increment,
     @Doc("The result of a count.") @Nullable CountResult count,
     @Doc("The result of a pop.") @Nullable PopResult pop,
     @Doc("The result of a range delete.") @Nullable DeleteRangeResult deleteRange,
@@ -51,8 +51,10 @@ public record ResultJson(
           of(
               new GetResult(
                   got.entry() == null ? null : EntryJson.of(got.entry(), revision, false)));
-      case OperationResult.Written _ ->
-          of(revision == BUFFERED ? PutResult.BUFFERED : new PutResult(revision, null, null));
+      case OperationResult.Written _, OperationResult.Incremented _ ->
+          of(
+              revision == BUFFERED ? PutResult.BUFFERED : new PutResult(revision, null, null),
+              result instanceof OperationResult.Incremented);
       case OperationResult.Appended appended ->
           of(
               revision == BUFFERED
@@ -71,7 +73,6 @@ public record ResultJson(
         yield of(new ScanResult(entries, scanned.more() ? true : null));
       }
       case OperationResult.Added added -> of(AddResult.of(added.sum()));
-      case OperationResult.Incremented _ -> of(new IncrementResult());
       case OperationResult.Counted counted -> of(new CountResult(counted.keys()));
       case OperationResult.Touched touched -> of(new TouchResult(touched.existed()));
       case OperationResult.RangeDeleted deleted ->
@@ -90,21 +91,22 @@ public record ResultJson(
     return of(result, false);
   }
 
-  private static ResultJson of(Record result, boolean isFence) {
+  /** Two types have two fields; {@code isSecond} selects the later one. */
+  private static ResultJson of(Record result, boolean isSecond) {
     return new ResultJson(
         result instanceof GetResult it ? it : null,
-        result instanceof PutResult it ? it : null,
+        !isSecond && result instanceof PutResult it ? it : null,
         result instanceof DeleteResult it ? it : null,
         result instanceof ScanResult it ? it : null,
         result instanceof AddResult it ? it : null,
-        result instanceof IncrementResult it ? it : null,
+        isSecond && result instanceof PutResult it ? it : null,
         result instanceof CountResult it ? it : null,
         result instanceof PopResult it ? it : null,
         result instanceof DeleteRangeResult it ? it : null,
         result instanceof TouchResult it ? it : null,
         result instanceof StepJson.Enqueued it ? it : null,
-        !isFence && result instanceof StepJson.Done it ? it : null,
-        isFence && result instanceof StepJson.Done it ? it : null);
+        !isSecond && result instanceof StepJson.Done it ? it : null,
+        isSecond && result instanceof StepJson.Done it ? it : null);
   }
 
   @JsonInclude(JsonInclude.Include.ALWAYS)
@@ -112,7 +114,8 @@ public record ResultJson(
   record GetResult(
       @Doc("The entry, or null if the key does not exist.") @Nullable EntryJson entry) {}
 
-  @Schema(description = "The result of a put. It has either `revision` or `buffered`.")
+  @Schema(
+      description = "The result of a put or an increment. It has either `revision` or `buffered`.")
   record PutResult(
       @JsonSerialize(using = RevisionPlaceholder.Writer.class) @Nullable Long revision,
       @Doc("True if the write is buffered until the commit.") @Nullable Boolean buffered,
@@ -122,9 +125,6 @@ public record ResultJson(
           @Nullable GeneratedKeyJson key) {
     static final PutResult BUFFERED = new PutResult(null, true, null);
   }
-
-  @Schema(type = "object", description = "The result of an increment, which is empty.")
-  record IncrementResult() {}
 
   @Schema(description = "The result of a touch.")
   record TouchResult(@Doc("Whether the key existed.") boolean touched) {}

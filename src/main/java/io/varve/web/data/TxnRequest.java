@@ -209,8 +209,8 @@ public record TxnRequest(
       @Doc("Add to a decimal integer in UTF-8. A key that does not exist counts as 0.")
           @Nullable AddJson add,
       @Doc(
-              "Add like `add`, but at the commit and without returning the sum, so that other writes"
-                  + " of the key cause no conflict.")
+              "Add like `add`, but at the commit and without returning the sum, so that other"
+                  + " writes of the key cause no conflict.")
           @Nullable IncrementJson increment,
       @Doc("Count the keys of a range.") @Nullable RangeJson count,
       @Doc("Read the first entries of a range and delete them.") @Nullable PopJson pop,

@@ -98,7 +98,8 @@ final class BatchIT {
             "{\"put\":{\"key\":\"batch/none\",\"value\":\"1\"}},{\"get\":{\"key\":\"batch/none\"}}"),
         Problem.malformed(
             "operations[1]",
-            "A batch takes put, increment, delete and deleteRange. Send other operations to /v1/txn.",
+            "A batch takes put, increment, delete and deleteRange. Send other operations to"
+                + " /v1/txn.",
             "/v1/batch"));
     Response badKey =
         batch("{\"put\":{\"key\":\"batch/none\",\"value\":\"1\"}},{\"delete\":{\"key\":\"\"}}");

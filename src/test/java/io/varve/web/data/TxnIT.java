@@ -208,8 +208,8 @@ final class TxnIT {
         "{'success':[{}]} | success[0] | Give exactly one of get, put, delete, scan,"
             + " add, increment, count, pop, deleteRange, touch, enqueue, acknowledge and fence.",
         "{'success':[{'get':{'key':'a'},'delete':{'key':'a'}}]} | success[0] | Give exactly one of"
-            + " get, put, delete, scan, add, increment, count, pop, deleteRange, touch, enqueue, acknowledge"
-            + " and fence.",
+            + " get, put, delete, scan, add, increment, count, pop, deleteRange, touch, enqueue,"
+            + " acknowledge and fence.",
         "{'failure':[{'get':{}}]} | failure[0].get.key | This field is missing.",
         "{'success':[{'get':{'key':''}}]} | success[0].get.key | A key must have at least one"
             + " byte.",
@@ -334,7 +334,7 @@ final class TxnIT {
   @Test
   void increment_addsInATransactionAndInABatch_orWritesNothing() {
     Response txn = api.txn("{\"success\":[{\"increment\":{\"key\":\"inc/n\",\"delta\":5}}]}");
-    assertThat(txn.body()).endsWith("\"results\":[{\"increment\":{}}]}");
+    assertThat(txn.body()).endsWith("[{\"increment\":{\"revision\":" + txn.revision() + "}}]}");
     String batch =
         """
         {"operations":[{"put":{"key":"inc/%1$s","value":""}},

@@ -63,8 +63,8 @@ public interface TransactionView extends EntryReader {
 
   /**
    * Writes a value to a new key, which begins with {@code prefix} and ends with the revision of the
-   * commit. The key has no name before the commit, so a later {@link #scan} or {@link #keys} of this
-   * transaction that would include the key throws {@link IllegalStateException}.
+   * commit. The key has no name before the commit, so a later {@link #scan} or {@link #keys} of
+   * this transaction that would include the key throws {@link IllegalStateException}.
    */
   default void append(String prefix, VarveValue value) {
     OperationResults unused = run(VarveOperation.append(prefix, value));
@@ -73,8 +73,8 @@ public interface TransactionView extends EntryReader {
   /**
    * Adds {@code delta} to the decimal integer that a key has at the commit, where a missing key
    * counts as 0. Other writes of the key cause no conflict, unless this transaction also reads the
-   * key. If the value is no such integer, or the sum does not fit 64 bits, the commit fails with the
-   * code {@code NOT_A_NUMBER}, and writes nothing.
+   * key. If the value is no such integer, or the sum does not fit 64 bits, the commit fails with
+   * the code {@code NOT_A_NUMBER}, and writes nothing.
    */
   default void increment(String key, long delta) {
     OperationResults unused = run(VarveOperation.increment(key, delta));

@@ -1,6 +1,5 @@
 package io.varve.client;
 
-import java.util.HashMap;
 import io.varve.client.internal.Internal;
 import io.varve.client.internal.http.Call;
 import io.varve.client.internal.http.RequestPaths;
@@ -12,6 +11,7 @@ import java.net.HttpURLConnection;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,5 @@
 package io.varve.log;
 
-import io.varve.log.codec.PackedWrites;
-import java.util.stream.Stream;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.RevisionKey;
@@ -43,17 +41,6 @@ public record WriteSet(List<KeyRange> deletedRanges, List<Write> writes, Set<Key
             deletedRanges,
             new WithPending(writes, last),
             last.stream().map(Write::key).collect(Collectors.toSet()));
-  }
-
-  /** Returns these changes with {@code last} in place of the pending writes. */
-  public WriteSet completedBy(List<Write> last) {
-    List<Write> named = named();
-    return new WriteSet(
-        deletedRanges,
-        named instanceof PackedWrites run
-            ? run.plus(last)
-            : Stream.concat(named.stream(), last.stream()).toList(),
-        Set.of());
   }
 
   /** The writes that are not pending. */

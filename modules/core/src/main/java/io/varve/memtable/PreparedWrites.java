@@ -3,10 +3,12 @@ package io.varve.memtable;
 import io.varve.log.SortedWrites;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
+import io.varve.log.codec.PackedWrites;
 import io.varve.log.packed.WriteMap;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The changes of a commit that has no place in the order yet. Many writes are sorted and packed by
@@ -38,7 +40,13 @@ public record PreparedWrites(
 
   /** Returns these changes with {@code last} in place of the pending writes. */
   public PreparedWrites completedBy(List<Write> last) {
-    return new PreparedWrites(changes.completedBy(last), idempotencyRecords, coordinationRows);
+    List<Write> named = changes.named();
+    List<Write> all =
+        named instanceof PackedWrites run
+            ? run.plus(last)
+            : Stream.concat(named.stream(), last.stream()).toList();
+    return new PreparedWrites(
+        WriteSet.of(deletedRanges(), all, List.of()), idempotencyRecords, coordinationRows);
   }
 
   public List<Write> writes() {

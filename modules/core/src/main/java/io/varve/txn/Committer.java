@@ -1,14 +1,14 @@
 package io.varve.txn;
 
-import io.varve.model.Key;
-import io.varve.log.Write;
 import io.varve.backpressure.WriteAdmission;
 import io.varve.commit.CommitCallbacks;
 import io.varve.commit.CommitPipeline;
 import io.varve.commit.CommitTicket;
 import io.varve.commit.LargeCommitLimiter;
+import io.varve.log.Write;
 import io.varve.log.WriteSet;
 import io.varve.memtable.PreparedWrites;
+import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;

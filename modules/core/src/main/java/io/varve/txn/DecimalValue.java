@@ -1,10 +1,10 @@
 package io.varve.txn;
 
-import java.nio.charset.StandardCharsets;
-import io.varve.model.Value;
-import io.varve.model.Key;
 import io.varve.model.Entry;
+import io.varve.model.Key;
 import io.varve.model.StoreErrors;
+import io.varve.model.Value;
+import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 

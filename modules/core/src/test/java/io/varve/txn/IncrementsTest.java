@@ -1,6 +1,5 @@
 package io.varve.txn;
 
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,6 +9,7 @@ import io.varve.log.segment.ControlledLogs;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.MirroredRange;
 import io.varve.model.ScanOptions;
 import io.varve.model.Value;
 import io.varve.model.api.Durability;
@@ -24,6 +24,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -167,7 +169,8 @@ final class IncrementsTest {
                 assertThatThrownBy(late::commit).isInstanceOf(StoreException.class);
                 seen.set(store.get(TOTAL));
               });
-      await().until(() -> !committer.isAlive() || committer.getState() == Thread.State.TIMED_WAITING);
+      await()
+          .until(() -> !committer.isAlive() || committer.getState() == Thread.State.TIMED_WAITING);
       log.open();
 
       await().until(() -> !committer.isAlive());
@@ -190,6 +193,15 @@ final class IncrementsTest {
     assertThat(total()).isEqualTo(Value.wrap(new byte[] {'1'}, null));
   }
 
+  @Test
+  void commit_intoAMirroredRange_isRefused() {
+    store.manager().mirrors().attach(new MirroredRange("m", TOTAL, TOTAL), false);
+
+    assertThatThrownBy(() -> write(view -> view.increment(TOTAL, 1)))
+        .hasMessageContaining("mirror");
+    assertThat(total()).isNull();
+  }
+
   private static Value typed(String number) {
     return Value.wrap(number.getBytes(StandardCharsets.US_ASCII), "application/json");
   }
@@ -209,7 +221,8 @@ final class IncrementsTest {
 
     assertThat(store.get(TOTAL)).isEqualTo("3");
     assertThat(store.get(commit.generatedKeys().getFirst())).isEqualTo("line");
-    assertThat(store.manager().read(ReadPoint.LATEST, view -> view.count(KeyRange.ALL, 9_999)).keys())
+    assertThat(
+            store.manager().read(ReadPoint.LATEST, view -> view.count(KeyRange.ALL, 9_999)).keys())
         .isEqualTo(puts + 2);
   }
 
@@ -217,7 +230,7 @@ final class IncrementsTest {
   @ValueSource(longs = {1, 2, 3})
   void randomOperations_withSavepoints_agreeWithAMap(long seed) {
     Random random = new Random(seed);
-    TreeMap<Key, Long> model = new TreeMap<>();
+    NavigableMap<Key, Long> model = new TreeMap<>();
     for (int round = 0; round < 200; round++) {
       try (Transaction transaction = store.begin(Isolation.SERIALIZABLE)) {
         List<Map<Key, Long>> savepoints = new ArrayList<>();
@@ -232,7 +245,10 @@ final class IncrementsTest {
   }
 
   private static void applyAny(
-      Random random, Transaction transaction, TreeMap<Key, Long> model, List<Map<Key, Long>> saved) {
+      Random random,
+      Transaction transaction,
+      NavigableMap<Key, Long> model,
+      List<Map<Key, Long>> saved) {
     Key key = Key.of("k" + random.nextInt(4));
     long number = random.nextInt(-9, 9);
     switch (random.nextInt(12)) {
@@ -248,7 +264,9 @@ final class IncrementsTest {
         transaction.deleteRange(new KeyRange(key, null));
         model.tailMap(key).clear();
       }
-      case 3 -> assertThat(TestManager.text(transaction.get(key))).isEqualTo(Objects.toString(model.get(key), null));
+      case 3 ->
+          assertThat(TestManager.text(transaction.get(key)))
+              .isEqualTo(Objects.toString(model.get(key), null));
       case 4 -> assertThat(numbers(transaction)).isEqualTo(model);
       case 5, 6 -> {
         saved.add(Map.copyOf(model));

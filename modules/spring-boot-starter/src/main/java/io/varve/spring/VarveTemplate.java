@@ -1,6 +1,5 @@
 package io.varve.spring;
 
-import java.time.Instant;
 import io.varve.client.ConditionalTransaction;
 import io.varve.client.EntryReader;
 import io.varve.client.TransactionView;
@@ -12,6 +11,7 @@ import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,5 @@
 package io.varve.spring;
 
-import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.util.ClassUtils;
 import static java.util.Objects.requireNonNull;
 
 import io.varve.client.CommitOutcome;
@@ -19,6 +17,8 @@ import org.springframework.transaction.support.AbstractPlatformTransactionManage
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.SmartTransactionObject;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ClassUtils;
 
 /**
  * A Spring transaction manager for Varve. A {@link VarveTemplate} that uses the same client takes
@@ -27,8 +27,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * isolation, and all weaker levels map to snapshot isolation. Thread-safe.
  *
  * <p>A conflict throws {@link org.springframework.dao.OptimisticLockingFailureException}, and only
- * {@link RetryTransaction} retries the transaction. If it is unknown whether a commit was applied, the
- * manager throws {@link org.springframework.transaction.HeuristicCompletionException}.
+ * {@link RetryTransaction} retries the transaction. If it is unknown whether a commit was applied,
+ * the manager throws {@link org.springframework.transaction.HeuristicCompletionException}.
  */
 public final class VarveTransactionManager extends AbstractPlatformTransactionManager {
   private static final int MAX_LABEL_CHARS = 128;

@@ -1,6 +1,5 @@
 package io.varve.spring;
 
-import io.varve.client.admin.PruneOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,19 +8,25 @@ import io.varve.client.VarveClient;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveScan;
 import io.varve.client.VarveValue;
+import io.varve.client.admin.PruneOptions;
 import io.varve.client.lock.VarveLock;
 import io.varve.client.watch.WatchEvent;
 import io.varve.client.watch.WatchStream;
 import io.varve.spring.listener.VarveChangeListener;
 import io.varve.spring.listener.VarveListenerAutoConfiguration;
 import io.varve.spring.listener.VarveListenerRegistry;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
@@ -31,7 +36,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 final class ChangeListenerIT {
   private static final String NAME = "pay/listeners/revenue";
 
-  private final VarveClient client;
+  private VarveClient client;
   private final ApplicationContextRunner empty;
   private final ApplicationContextRunner application;
   private final AtomicInteger resets = new AtomicInteger();
@@ -188,6 +193,26 @@ final class ChangeListenerIT {
   }
 
   @Test
+  void rebuild_includesAnExpiredKey_thatALaterChangeReplaces(@TempDir Path directory)
+      throws IOException {
+    try (var server =
+            ServerProcess.start(
+                directory, "server", List.of("-Xmx256m"), "--override.JobIntervals.expire=1d");
+        var own = VarveClient.connect(URI.create("http://127.0.0.1:" + server.port()))) {
+      client = own;
+      client.put("pay/orders/0", order(0, 100).value().expiringAfter(Duration.ofMillis(1)));
+      await().until(() -> client.get("pay/orders/0").isEmpty());
+      client.batch(order(1, 1));
+      application.run(
+          _ -> {
+            await().atMost(ServerProcess.PATIENCE).until(() -> client.get(NAME).isPresent());
+            client.batch(order(0, 10));
+            awaitRevenue(11);
+          });
+    }
+  }
+
+  @Test
   void idleStore_getsNoCommits() {
     client.batch(order(0, 1));
     application.run(
@@ -232,6 +257,8 @@ final class ChangeListenerIT {
   private static void assertRefused(ApplicationContextRunner runner, String reason) {
     runner.run(
         context ->
-            assertThat(context).getFailure().hasMessageContainingAll("@VarveChangeListener", reason));
+            assertThat(context)
+                .getFailure()
+                .hasMessageContainingAll("@VarveChangeListener", reason));
   }
 }

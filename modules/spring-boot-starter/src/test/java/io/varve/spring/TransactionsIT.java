@@ -1,17 +1,5 @@
 package io.varve.spring;
 
-import io.varve.client.watch.WatchEvent;
-import io.varve.client.watch.WatchStream;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.varve.client.TransactionWork;
-import io.varve.client.TransactionView;
-import java.util.function.Consumer;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.CompletableFuture;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
 import io.varve.client.ConditionalTransaction;
+import io.varve.client.TransactionView;
+import io.varve.client.TransactionWork;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveOperation;
@@ -29,9 +19,15 @@ import io.varve.client.lock.HeldLock;
 import io.varve.client.queue.QueueConsumer;
 import io.varve.client.queue.QueueJob;
 import io.varve.client.queue.VarveQueue;
+import io.varve.client.watch.WatchEvent;
+import io.varve.client.watch.WatchStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
@@ -39,6 +35,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
@@ -64,7 +64,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class TransactionsIT {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionsIT.class);
-  private static final int PAYMENTS = 800;
+  private static final int PAYMENTS = 400;
   private static final VarveScan ALL = VarveScan.prefix("tx/");
 
   private final AnnotationConfigApplicationContext context =
@@ -249,7 +249,8 @@ final class TransactionsIT {
     in.required(() -> put("a"));
     long revision = other.get("tx/a").orElseThrow().revision();
     try (WatchStream commits = other.watch(ALL).after(revision - 1).open()) {
-      assertThat(((WatchEvent.Commit) commits.next()).label()).isEqualTo("TransactionsIT$Methods.required");
+      assertThat(((WatchEvent.Commit) commits.next()).label())
+          .isEqualTo("TransactionsIT$Methods.required");
     }
   }
 

@@ -44,8 +44,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Builds {@code samples/accounts} on Java 17, with its tests against the test server and the image, and runs two
- * instances of it: one on Java 17, and one on Java 21.
+ * Builds {@code samples/accounts} on Java 17, with its tests against the test server and the image,
+ * and runs two instances of it: one on Java 17, and one on Java 21.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.varve.ServerProcess;
+import io.varve.aging.Account;
 import io.varve.client.VarveClient;
+import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
 import io.varve.client.VarveScan;
 import java.io.IOException;
@@ -15,12 +17,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import io.varve.client.VarveEntry;
 import java.util.HashSet;
-import java.util.Set;
-import java.util.Optional;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -72,7 +73,8 @@ final class KilledProjectionIT {
     await().atMost(PATIENCE).until(() -> position() > 0);
     var writers =
         IntStream.range(0, 4)
-            .mapToObj(seed -> CompletableFuture.runAsync(() -> write(seed), Thread::startVirtualThread))
+            .mapToObj(
+                seed -> CompletableFuture.runAsync(() -> write(seed), Thread::startVirtualThread))
             .toList();
 
     awaitCommits(20);

@@ -114,7 +114,10 @@ final class KilledWorkersIT {
   private void startWorker() throws IOException {
     workers.add(
         StarterApplication.start(
-            "WorkerApplication", installation, log(workers.size()), "--outage=" + temp.resolve("outage")));
+            "WorkerApplication",
+            installation,
+            log(workers.size()),
+            "--outage=" + temp.resolve("outage")));
   }
 
   private Path log(int worker) {

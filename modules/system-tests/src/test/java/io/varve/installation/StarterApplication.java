@@ -1,5 +1,6 @@
 package io.varve.installation;
 
+import io.varve.aging.Account;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -38,7 +38,8 @@ public final class UserProject {
         Path.of("modules/system-tests/target", sources.getFileName() + "-repository")
             .toAbsolutePath();
     install(Path.of("pom.xml"), "varve-parent", "pom");
-    for (String module : List.of("core", "client", "spring-boot-starter", "test-server", "testcontainers")) {
+    for (String module :
+        List.of("core", "client", "spring-boot-starter", "test-server", "testcontainers")) {
       install(Path.of("modules", module, "pom.xml"), "varve-" + module, "pom");
       install(jar(module, ""), "varve-" + module, "jar");
     }

@@ -62,6 +62,9 @@ final class TestServerIT {
 
   /** A JVM that starts a server, prints its address, and waits for the end of its input. */
   static final class Parent {
+    private Parent() {}
+
+    @SuppressWarnings("SystemOut") // the test reads this output
     static void main() throws IOException, InterruptedException {
       try (var server = new TestServer(new StandardEnvironment())) {
         System.out.println(server.getUrls().getFirst());
@@ -83,7 +86,8 @@ final class TestServerIT {
     builder.environment().put("SPRING_MAIN_WEBAPPLICATIONTYPE", "none");
     Process parent = builder.start();
     try (var output = parent.inputReader()) {
-      URI uri = URI.create(output.lines().filter(it -> it.startsWith("http")).findFirst().orElseThrow());
+      URI uri =
+          URI.create(output.lines().filter(it -> it.startsWith("http")).findFirst().orElseThrow());
       assertThat(temp).isNotEmptyDirectory();
 
       parent.toHandle().destroyForcibly();

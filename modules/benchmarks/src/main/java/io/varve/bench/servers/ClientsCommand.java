@@ -18,7 +18,10 @@ import picocli.CommandLine.Option;
     })
 public final class ClientsCommand extends ServerBenchmark {
 
-  @Option(names = "--workloads", split = ",", description = "Any of get, put, transfer, pay and jobs.")
+  @Option(
+      names = "--workloads",
+      split = ",",
+      description = "Any of get, put, transfer, pay and jobs.")
   private List<ClientWorkload> workloads =
       List.of(ClientWorkload.GET, ClientWorkload.PUT, ClientWorkload.TRANSFER);
 

@@ -60,7 +60,8 @@ public final class GeneratedKeys {
   /**
    * Looks up the highest keys.
    *
-   * @param changes the writes of the commit, whose pending writes begin with those of the {@code pending} keys
+   * @param changes the writes of the commit, whose pending writes begin with those of the {@code
+   *     pending} keys
    * @param isAlwaysStored whether the idempotency records of the commit do not name the prefixes
    */
   public GeneratedKeys(
@@ -74,7 +75,8 @@ public final class GeneratedKeys {
     this.isAlwaysStored = isAlwaysStored;
     pending.forEach(key -> highest.computeIfAbsent(prefix(key), of -> lookUp(of, snapshot)));
     note(changes.named());
-    note(changes.writes().subList(changes.named().size() + pending.size(), changes.writes().size()));
+    note(
+        changes.writes().subList(changes.named().size() + pending.size(), changes.writes().size()));
   }
 
   private static Key prefix(Key key) {
@@ -174,7 +176,7 @@ public final class GeneratedKeys {
         records.add(new IdempotencyRecord(idOf(named), named.keepMs(), named.account(), content));
       }
     }
-    WriteSet changes = prepared.changes().completedBy(writes);
+    WriteSet changes = prepared.completedBy(writes).changes();
     return new PreparedWrites(changes, List.copyOf(records), prepared.coordinationRows());
   }
 

@@ -1,8 +1,5 @@
 package io.varve.txn.buffer;
 
-import java.util.TreeMap;
-import java.util.NavigableMap;
-import java.util.Map;
 import io.varve.log.SortedWrites;
 import io.varve.log.Write;
 import io.varve.log.packed.WriteMap;
@@ -19,7 +16,10 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +42,8 @@ public final class TransactionBuffer {
   private static final int MAX_DELETED_RANGES = 100;
 
   /**
-   * The maximum number of ranges read, of generated keys, of increments, and of steps on locks and jobs. They are
-   * objects, and a commit works on each of them while it holds a lock.
+   * The maximum number of ranges read, of generated keys, of increments, and of steps on locks and
+   * jobs. They are objects, and a commit works on each of them while it holds a lock.
    */
   private static final int MAX_OBJECTS = 10_000;
 
@@ -125,7 +125,8 @@ public final class TransactionBuffer {
    * @param mark a mark of {@link #writes}, or 0
    */
   private record Replaced(
-      @Nullable Key key, @Nullable Write write, @Nullable CoordinationStep step, int mark) implements Undo {
+      @Nullable Key key, @Nullable Write write, @Nullable CoordinationStep step, int mark)
+      implements Undo {
     static final Replaced RANGE = new Replaced(null, null);
 
     Replaced(@Nullable Key key, @Nullable Write write) {
@@ -290,7 +291,9 @@ public final class TransactionBuffer {
 
   /** Whether the transaction has written or deleted a key of {@code range}. */
   public boolean touches(KeyRange range) {
-    return (!writes.isEmpty() && writtenIn(range, false).hasNext()) || deletedKeys().touch(range) || !incrementedIn(range).isEmpty();
+    return (!writes.isEmpty() && writtenIn(range, false).hasNext())
+        || deletedKeys().touch(range)
+        || !incrementedIn(range).isEmpty();
   }
 
   /** Adds a put whose key the commit generates, and returns the pending key. */
@@ -477,19 +480,19 @@ public final class TransactionBuffer {
   }
 
   private void restore(Replaced before) {
-      if (before.key() != null) {
-        writes.set(before.key(), before.write());
-      } else if (before.mark() > 0) {
-        writes.forgetSince(before.mark());
-      } else if (before.step() != null) {
-        steps.remove(before.step());
-        otherBytes -= before.step().bytes();
-      } else if (before.write() != null) {
-        otherBytes -= appends.removeLast().write().bytes();
-      } else {
-        deletedRanges.removeLast();
-        deletedKeys = null;
-      }
+    if (before.key() != null) {
+      writes.set(before.key(), before.write());
+    } else if (before.mark() > 0) {
+      writes.forgetSince(before.mark());
+    } else if (before.step() != null) {
+      steps.remove(before.step());
+      otherBytes -= before.step().bytes();
+    } else if (before.write() != null) {
+      otherBytes -= appends.removeLast().write().bytes();
+    } else {
+      deletedRanges.removeLast();
+      deletedKeys = null;
+    }
   }
 
   public void end() {
@@ -531,11 +534,15 @@ public final class TransactionBuffer {
         + otherBytes
         + readBytes
         + undoBytes
-        + (long) OVERHEAD_BYTES * (appends.size() + increments.size() + steps.size() + savepoints.size());
+        + (long) OVERHEAD_BYTES
+            * (appends.size() + increments.size() + steps.size() + savepoints.size());
   }
 
   public boolean hasWrites() {
-    return !writes.isEmpty() || !appends.isEmpty() || !increments.isEmpty() || !deletedRanges.isEmpty();
+    return !writes.isEmpty()
+        || !appends.isEmpty()
+        || !increments.isEmpty()
+        || !deletedRanges.isEmpty();
   }
 
   public boolean isRead(Key key) {

@@ -1,12 +1,12 @@
 package io.varve.txn.ops;
 
-import io.varve.txn.DecimalValue;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.Value;
+import io.varve.txn.DecimalValue;
 import io.varve.txn.WriteView;
 import io.varve.txn.coordination.CoordinationStep;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
 package io.varve.txn.ops;
 
-import io.varve.txn.DecimalValue;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyCount;
@@ -10,9 +9,9 @@ import io.varve.model.RevisionKey;
 import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.StoreErrors;
-import io.varve.model.Value;
 import io.varve.model.api.ErrorCode;
 import io.varve.mvcc.coordination.CoordinationErrors;
+import io.varve.txn.DecimalValue;
 import io.varve.txn.WriteView;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
 import io.varve.txn.coordination.CoordinationStep;

@@ -30,7 +30,8 @@ public sealed interface Operation {
     return switch (this) {
       case Scan _, Count _, DeleteRange _, Revert _ -> true;
       case Pop pop -> pop.limit() >= MANY_KEYS;
-      case Get _, Put _, Append _, Delete _, Add _, Increment _, Touch _, Enqueue _, Coordinate _ -> false;
+      case Get _, Put _, Append _, Delete _, Add _, Increment _, Touch _, Enqueue _, Coordinate _ ->
+          false;
     };
   }
 

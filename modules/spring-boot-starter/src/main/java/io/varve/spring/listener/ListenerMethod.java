@@ -1,7 +1,5 @@
 package io.varve.spring.listener;
 
-import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
-import org.springframework.transaction.TransactionDefinition;
 import io.varve.client.TransactionOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
@@ -17,6 +15,8 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
 import org.springframework.util.ReflectionUtils;
 import tools.jackson.core.JacksonException;
 

@@ -1,6 +1,5 @@
 package io.varve.spring.listener;
 
-import org.springframework.util.StringUtils;
 import io.varve.client.queue.RedeliveryPolicy;
 import java.time.Duration;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.util.StringUtils;
 
 /** The resolved attributes of a {@link VarveListener}, for one of its queues. */
 record ListenerSettings(
@@ -34,7 +34,10 @@ record ListenerSettings(
   static List<ListenerSettings> of(VarveListener listener, Function<String, List<String>> values) {
     UnaryOperator<String> resolver = text -> only(text, values.apply(text));
     List<String> queues =
-        Stream.of(listener.queues()).flatMap(text -> queuesOf(text, values.apply(text))).distinct().toList();
+        Stream.of(listener.queues())
+            .flatMap(text -> queuesOf(text, values.apply(text)))
+            .distinct()
+            .toList();
     if (queues.isEmpty()) {
       throw new IllegalArgumentException("The annotation names no queue.");
     }

@@ -13,8 +13,8 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
 /**
- * The threads of one listener, which repeat its work through all failures. Each start of the listener creates a new instance.
- * Thread-safe.
+ * The threads of one listener, which repeat its work through all failures. Each start of the
+ * listener creates a new instance. Thread-safe.
  */
 abstract class ListenerThreads {
   static final Log LOG = LogFactory.getLog(ListenerThreads.class);

@@ -9,12 +9,15 @@ import io.varve.client.lock.HeldLock;
 import io.varve.client.lock.VarveLock;
 import io.varve.client.watch.VarveWatch;
 import io.varve.client.watch.WatchEvent;
+import io.varve.client.watch.WatchStream;
 import io.varve.spring.VarveTemplate;
 import io.varve.spring.VarveTransactionManager;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -38,6 +41,10 @@ final class ProjectionThread extends ListenerThreads {
    * position would be pruned, and storing each one would keep an idle store busy.
    */
   private static final long MAX_REVISIONS_BEHIND = 1_000;
+
+  private static final Set<String> CANNOT_FOLLOW =
+      Set.of(
+          VarveProblem.REVISION_PRUNED, VarveProblem.REVISION_LOST, VarveProblem.COMMIT_TOO_LARGE);
 
   private final VarveClient client;
   private final VarveLock lock;
@@ -65,9 +72,12 @@ final class ProjectionThread extends ListenerThreads {
   void handleNext() throws InterruptedException {
     try (HeldLock held = lock.acquire()) {
       stored = readStored();
-      follow(held, resumed());
+      String position = storedPosition();
+      if (position != null) {
+        follow(held, Stream.empty(), position);
+      }
       while (!isStopped()) {
-        follow(held, watch());
+        rebuild(held);
       }
     }
   }
@@ -76,27 +86,50 @@ final class ProjectionThread extends ListenerThreads {
     return template.get(projection.name()).map(VarveEntry::text).orElse(null);
   }
 
-  /** Returns a watch that begins with a snapshot, unless it can resume from a position. */
-  private VarveWatch watch() {
-    return client.watch(VarveScan.prefix(projection.prefix())).snapshot().previous(true);
-  }
-
-  private VarveWatch resumed() {
+  /** Returns null if no position is stored for the prefix. */
+  private @Nullable String storedPosition() {
     if (stored == null) {
-      return watch();
+      return null;
     }
     Matcher parts = STORED.matcher(stored);
     if (!parts.matches()) {
       throw new IllegalStateException("Its key holds other data. Give the listener another name.");
     }
     storedRevision = Long.parseLong(parts.group(2));
-    return projection.prefix().equals(parts.group(3)) ? watch().after(parts.group(1)) : watch();
+    return projection.prefix().equals(parts.group(3)) ? parts.group(1) : null;
   }
 
-  /** Applies the events of a watch, until the listener stops or a commit needs a rebuild. */
-  private void follow(HeldLock held, VarveWatch watch) throws InterruptedException {
-    try (WatchBatches batches = WatchBatches.read(watch.open())) {
-      held.onLost(batches::close);
+  /**
+   * Reads the keys at a revision, and then follows their changes. The snapshot of a watch would
+   * omit the expired keys, whose values later changes report as previous values.
+   */
+  private void rebuild(HeldLock held) throws InterruptedException {
+    WatchEvent.ResumePoint now = currentPosition();
+    Stream<WatchEvent> entries =
+        client.at(now.revision()).scan(source()).map(WatchEvent.SnapshotEntry::new);
+    Stream<WatchEvent> start = Stream.of(new WatchEvent.SnapshotStart());
+    follow(held, Stream.concat(start, Stream.concat(entries, Stream.of(now))), now.position());
+  }
+
+  private WatchEvent.ResumePoint currentPosition() {
+    try (WatchStream events = client.watch(VarveScan.key(projection.name())).snapshot().open()) {
+      while (true) {
+        if (events.next() instanceof WatchEvent.SnapshotEnd end) {
+          return end;
+        }
+      }
+    }
+  }
+
+  private VarveScan source() {
+    return VarveScan.prefix(projection.prefix());
+  }
+
+  /** Applies {@code first} and the later changes, until the listener stops or must rebuild. */
+  private void follow(HeldLock held, Stream<WatchEvent> first, String position)
+      throws InterruptedException {
+    VarveWatch watch = client.watch(source()).after(position).previous(true);
+    try (WatchBatches batches = WatchBatches.read(first.iterator(), watch.open())) {
       while (!isStopped()) {
         List<WatchEvent> batch = batches.take();
         if (batch.stream().anyMatch(ProjectionThread::needsRebuild)) {
@@ -107,7 +140,7 @@ final class ProjectionThread extends ListenerThreads {
         }
       }
     } catch (VarveException e) {
-      if (!e.code().equals(VarveProblem.COMMIT_TOO_LARGE)) {
+      if (!CANNOT_FOLLOW.contains(e.code())) {
         throw e;
       }
     }

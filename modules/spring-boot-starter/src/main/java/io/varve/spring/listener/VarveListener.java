@@ -34,7 +34,9 @@ public @interface VarveListener {
   @AliasFor("queues")
   String[] value() default {};
 
-  /** The names of the queues, such as {@code queues/mail}. A property may list several, with commas. */
+  /**
+   * The names of the queues, such as {@code queues/mail}. A property may list several, with commas.
+   */
   @AliasFor("value")
   String[] queues() default {};
 

@@ -1,25 +1,25 @@
 package io.varve.spring.listener;
 
-import java.util.function.UnaryOperator;
-import java.util.function.Supplier;
-import java.util.function.Function;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
-import java.util.HashMap;
-import java.util.Map;
-import java.lang.annotation.Annotation;
-import io.varve.client.lock.VarveLock;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.observation.ObservationRegistry;
 import io.varve.client.VarveClient;
+import io.varve.client.lock.VarveLock;
 import io.varve.client.queue.VarveQueue;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
@@ -36,8 +36,8 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds the methods annotated with {@link VarveListener} or {@link VarveChangeListener}, and starts and stops their threads
- * together with the application. Thread-safe.
+ * Finds the methods annotated with {@link VarveListener} or {@link VarveChangeListener}, and starts
+ * and stops their threads together with the application. Thread-safe.
  *
  * <p>On shutdown, running jobs may continue for at most {@code
  * spring.lifecycle.timeout-per-shutdown-phase}. Jobs that are still running after that time are
@@ -54,8 +54,8 @@ public final class VarveListenerRegistry
   private final List<Listener> listeners = new ArrayList<>();
 
   /**
-   * The threads of the started listeners. The map includes stopped threads that are still running
-   * a job.
+   * The threads of the started listeners. The map includes stopped threads that are still running a
+   * job.
    */
   @GuardedBy("this")
   private final Map<ListenerThreads, Listener> started = new HashMap<>();
@@ -102,7 +102,8 @@ public final class VarveListenerRegistry
               } catch (IllegalArgumentException e) {
                 String place = method.getDeclaringClass().getName() + '.' + method.getName();
                 throw new IllegalStateException(
-                    "Cannot use @%s on %s. %s".formatted(kind.getSimpleName(), place, e.getMessage()),
+                    "Cannot use @%s on %s. %s"
+                        .formatted(kind.getSimpleName(), place, e.getMessage()),
                     e);
               }
             });
@@ -213,7 +214,8 @@ public final class VarveListenerRegistry
   }
 
   /**
-   * Starts the listeners of a queue, or the change listener of that name. Listeners that are already running are not affected.
+   * Starts the listeners of a queue, or the change listener of that name. Listeners that are
+   * already running are not affected.
    *
    * @throws IllegalArgumentException if the queue has no listener
    */
@@ -241,8 +243,7 @@ public final class VarveListenerRegistry
   }
 
   private synchronized List<Listener> listenersOf(String queue) {
-    List<Listener> found =
-        listeners.stream().filter(each -> each.name().equals(queue)).toList();
+    List<Listener> found = listeners.stream().filter(each -> each.name().equals(queue)).toList();
     if (found.isEmpty()) {
       throw new IllegalArgumentException("No @VarveListener names the queue " + queue + '.');
     }
@@ -250,8 +251,8 @@ public final class VarveListenerRegistry
   }
 
   /**
-   * Stops the listeners of a queue, or the change listener of that name. This method does not wait for the
-   * running jobs.
+   * Stops the listeners of a queue, or the change listener of that name. This method does not wait
+   * for the running jobs.
    *
    * @return a future that completes when the running jobs of these listeners have ended
    * @throws IllegalArgumentException if the queue has no listener

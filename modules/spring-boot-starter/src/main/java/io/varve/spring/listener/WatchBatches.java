@@ -5,6 +5,7 @@ import io.varve.client.VarveValue;
 import io.varve.client.watch.WatchEvent;
 import io.varve.client.watch.WatchStream;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,16 +38,21 @@ final class WatchBatches implements AutoCloseable {
     this.stream = stream;
   }
 
-  static WatchBatches read(WatchStream stream) {
+  /** Reads the events of {@code first}, and then those of {@code stream}. */
+  static WatchBatches read(Iterator<WatchEvent> first, WatchStream stream) {
     var batches = new WatchBatches(stream);
-    Thread reader = new Thread(batches::readAll, Thread.currentThread().getName() + "-watch");
+    Thread reader =
+        new Thread(() -> batches.readAll(first), Thread.currentThread().getName() + "-watch");
     reader.setDaemon(true);
     reader.start();
     return batches;
   }
 
-  private void readAll() {
+  private void readAll(Iterator<WatchEvent> first) {
     try {
+      while (!isClosed() && first.hasNext()) {
+        add(first.next());
+      }
       while (stream.hasNext()) {
         add(stream.next());
       }
@@ -85,6 +91,10 @@ final class WatchBatches implements AutoCloseable {
     return value == null ? 0 : value.length() / BYTES_PER_WEIGHT;
   }
 
+  private synchronized boolean isClosed() {
+    return isClosed;
+  }
+
   private synchronized void fail(RuntimeException e) {
     failure = e;
   }
@@ -95,7 +105,7 @@ final class WatchBatches implements AutoCloseable {
       wait();
     }
     if (isClosed) {
-      throw failure == null ? new IllegalStateException("Its lock or its client is gone.") : failure;
+      throw failure == null ? new IllegalStateException("The client is closed.") : failure;
     }
     List<WatchEvent> taken = List.copyOf(batch);
     batch.clear();
