@@ -52,6 +52,7 @@ nav:
           - Python client: modules/python/README.md
           - TypeScript client: modules/typescript/README.md
           - docs/use/generated-clients.md
+          - docs/use/modeling.md
           - docs/use/embedded.md
       - Operate:
           - docs/operate/deployment.md
