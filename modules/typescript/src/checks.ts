@@ -42,7 +42,14 @@ const state: Rule = [
 /** A name means the same in all calls. */
 const RULES = {
   ...{ prefix: key, start: key, end: key, get: key, put: key, append: key, delete: key, add: key },
-  ...{ exists: key, absent: key, value: anything, unchanged: anything, deleteRange: anything },
+  ...{
+    increment: key,
+    exists: key,
+    absent: key,
+    value: anything,
+    unchanged: anything,
+    deleteRange: anything,
+  },
   ...{ at: state, since: state, until: state, message: text, enqueue: text, lock: text },
   ...{ reverse: flag, snapshot: flag, optional: flag, move: flag, when: list, otherwise: list },
   ...{

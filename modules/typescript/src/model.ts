@@ -50,6 +50,7 @@ export type Operation =
   | { append: Key; value: Value; ttlMs?: number }
   | { deleteRange: Range }
   | { add: Key; delta: number | bigint }
+  | { increment: Key; delta: number | bigint }
   | { enqueue: string; value: Value; delayMs?: number };
 
 /** `unchanged` is true if the key of the entry was not written or deleted since it was read. */
@@ -222,10 +223,14 @@ export function operationJson(operation: Operation): Json {
     checkOptions(operation, 'delete');
     return { delete: { key: keyJson(operation.delete) } };
   }
-  if ('add' in operation) {
-    checkOptions(operation, 'add', 'delta');
+  if ('add' in operation || 'increment' in operation) {
+    const [name, key] =
+      'add' in operation
+        ? (['add', operation.add] as const)
+        : (['increment', operation.increment] as const);
+    checkOptions(operation, name, 'delta');
     checkValue('delta', operation.delta);
-    return { add: { key: keyJson(operation.add), delta: JSON.rawJSON(String(operation.delta)) } };
+    return { [name]: { key: keyJson(key), delta: JSON.rawJSON(String(operation.delta)) } };
   }
   if ('append' in operation) {
     checkOptions(operation, 'append', 'value', 'ttlMs');

@@ -121,6 +121,11 @@ export class Transaction {
     this.write(operationJson({ add: key, delta }));
   }
 
+  /** Adds to a counter at the commit, which conflicts only if the transaction reads it. */
+  increment(key: Key, delta: number | bigint = 1): void {
+    this.write(operationJson({ increment: key, delta }));
+  }
+
   /** Adds a job to a queue, if the transaction commits. */
   enqueue(queue: string, value: Value, options: { delayMs?: number } = {}): void {
     checkOptions(options, 'delayMs');

@@ -60,6 +60,14 @@ class Add:
 
 
 @dataclass(frozen=True)
+class Increment:
+    """Adds to a counter at the commit. Unlike `Add`, it has no result, and does not conflict."""
+
+    key: Key
+    delta: int = 1
+
+
+@dataclass(frozen=True)
 class Enqueue:
     """Adds a job, which is ready after `delay`. The result is the id of the job."""
 
@@ -97,7 +105,7 @@ class Fence:
     token: int
 
 
-Operation: TypeAlias = Get | Put | Append | Delete | DeleteRange | Add | Enqueue
+Operation: TypeAlias = Get | Put | Append | Delete | DeleteRange | Add | Increment | Enqueue
 Condition: TypeAlias = Exists | Absent | Unchanged | Fence
 
 
@@ -136,6 +144,8 @@ def operation_json(operation: Operation, hook: JsonDefault) -> Json:
             return {"deleteRange": _range(operation)}
         case Add(key, delta):
             return {"add": {"key": to_json(key), "delta": integer(delta, "delta")}}
+        case Increment(key, delta):
+            return {"increment": {"key": to_json(key), "delta": integer(delta, "delta")}}
         case Enqueue(queue, value, delay):
             wait = {"delay": duration(delay, "delay")} if delay else {}
             return {"enqueue": _with_value({"queue": queue} | wait, value, hook)}

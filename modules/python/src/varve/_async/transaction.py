@@ -31,6 +31,7 @@ from .._operations import (
     Enqueue,
     Fence,
     Get,
+    Increment,
     Operation,
     Put,
     condition_json,
@@ -128,6 +129,10 @@ class Transaction:
     def add(self, key: Key, delta: int = 1) -> None:
         """Adds to a 64-bit counter, which is 0 while its key is absent."""
         self._run(Add(key, delta))
+
+    def increment(self, key: Key, delta: int = 1) -> None:
+        """Adds to a counter at the commit, which conflicts only if the transaction reads it."""
+        self._run(Increment(key, delta))
 
     def enqueue(self, queue: str, value: Value, *, delay: Duration = 0) -> None:
         """Adds a job to a queue, if the transaction commits."""

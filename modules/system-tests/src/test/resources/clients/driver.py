@@ -51,6 +51,13 @@ class Driver:
     async def append(self, prefix, value):
         assert (await self.client.append(prefix, value)).startswith(prefix)
 
+    async def payIn(self, key, delta):
+        async def work(transaction):
+            await transaction.get(key + "/other")
+            transaction.increment(key, int(delta))
+
+        await self.client.transact(work)
+
     async def both(self, read):
         """Reads through the client, and in a transaction."""
         return [await read(self.client), await self.client.transact(read)]

@@ -40,6 +40,11 @@ const calls: Record<string, (step: any) => unknown> = {
       return (await all(tx.scan({ prefix }), String)).length;
     }),
   append: ({ prefix, value }) => client.append(prefix, value),
+  payIn: ({ key, delta }) =>
+    client.transact(async (tx) => {
+      await tx.get(`${key}/other`);
+      tx.increment(key, BigInt(delta));
+    }),
   newest,
   oldestOfNewest: async (range) => (await newest(range)).map((texts) => texts.at(-1)),
   countKeys: (range) => both((reader) => reader.count(range)),

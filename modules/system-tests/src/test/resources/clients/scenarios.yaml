@@ -99,6 +99,10 @@ aLedgerHasStatements:
   - {call: oldestOfNewest, prefix: ~many/, limit: 1500, result: ["600", "600"]}
   - {call: deleteRange, prefix: ~many/}
   - {call: countKeys, prefix: "~", result: [4, 4]}
+  - {call: payIn, key: ~total, delta: "9007199254740993"}
+  - {call: payIn, key: ~total, delta: "-1"}
+  - {call: get, key: ~total, direct: true, result: "9007199254740992"}
+  - {call: payIn, key: ~total, delta: "9223372036854775807", error: NOT_A_NUMBER}
 
 # In Java, the Spring Boot starter has live configuration.
 configurationReportsBack:
