@@ -45,6 +45,12 @@
     </dependency>
     <dependency>
       <groupId>io.varve</groupId>
+      <artifactId>varve-test-server</artifactId>
+      <version>{{version}}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.varve</groupId>
       <artifactId>varve-testcontainers</artifactId>
       <version>{{version}}</version>
       <scope>test</scope>

@@ -47,7 +47,12 @@ final class ReleaseLabIT {
   private static final String SITE = "varve-site-" + VERSION;
   private static final String KEY = "publisher@example.com";
   private static final List<String> LIBRARIES =
-      List.of("varve-client", "varve-core", "varve-spring-boot-starter", "varve-testcontainers");
+      List.of(
+          "varve-client",
+          "varve-core",
+          "varve-spring-boot-starter",
+          "varve-test-server",
+          "varve-testcontainers");
   private static final Path PROJECT =
       Path.of("modules/system-tests/src/test/resources/release-project");
   private static final Duration PATIENCE = Duration.ofMinutes(30);
