@@ -264,6 +264,7 @@ final class ArchitectureTest {
           Map.entry(
               "web.calls",
               Set.of(
+                  "backpressure",
                   "security.access",
                   "model",
                   "security",

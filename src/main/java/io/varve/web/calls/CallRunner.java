@@ -1,5 +1,6 @@
 package io.varve.web.calls;
 
+import io.varve.backpressure.WriteAdmission;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.StoreException;
 import io.varve.web.auth.AuditLog;
@@ -29,18 +30,21 @@ public final class CallRunner {
   private final RateLimitFilter rates;
   private final ProblemWriter problems;
   private final AuditLog audit;
+  private final WriteAdmission admission;
 
   CallRunner(
       ObjectProvider<LeaderRoutingFilter> leader,
       CallPipeline pipeline,
       RateLimitFilter rates,
       ProblemWriter problems,
-      AuditLog audit) {
+      AuditLog audit,
+      WriteAdmission admission) {
     this.leader = leader.getIfAvailable();
     this.pipeline = pipeline;
     this.rates = rates;
     this.problems = problems;
     this.audit = audit;
+    this.admission = admission;
   }
 
   /** Whether a call must first wait for other nodes. */
@@ -48,9 +52,12 @@ public final class CallRunner {
     return leader != null && !leader.needsNoBarrier(call);
   }
 
-  /** Whether a write may leave its thread until the log has its commit. */
+  /**
+   * Whether a write may leave its thread until the log has its commit. A paced write may not,
+   * because its wait would hold up all calls of its connection.
+   */
   public boolean allowsDeferral() {
-    return !pipeline.isTraced();
+    return !pipeline.isTraced() && !admission.isPacing();
   }
 
   /** Runs a call and sends its response, now or once its commit is settled. Never throws. */

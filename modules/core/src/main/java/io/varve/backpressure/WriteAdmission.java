@@ -177,6 +177,11 @@ public final class WriteAdmission {
     throttle.setBytesPerSecond(rate);
   }
 
+  /** Whether writers wait after their commits. */
+  public boolean isPacing() {
+    return throttle.isLimited();
+  }
+
   /** Returns the shares of the reserve, which the write monitor keeps up to date. */
   public FolderShares shares() {
     return shares;

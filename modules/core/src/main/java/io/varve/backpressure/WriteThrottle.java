@@ -31,6 +31,10 @@ final class WriteThrottle {
     bytesPerSecond = rate;
   }
 
+  boolean isLimited() {
+    return bytesPerSecond != UNLIMITED;
+  }
+
   /** Waits for as long as a write of this size takes at the caller's share of the rate. */
   void acquire(long bytes) {
     long rate = bytesPerSecond;
