@@ -1,5 +1,6 @@
 /** The Java client of Varve. Start with {@link io.varve.client.VarveClient}. */
-@SuppressWarnings("requires-automatic") // Apache HttpClient has module names, but no descriptors
+// Apache HttpClient has module names, but no descriptors. The starter is built after this module.
+@SuppressWarnings({"requires-automatic", "module"})
 module io.varve.client {
   requires transitive org.jspecify;
   requires transitive tools.jackson.databind;
@@ -13,6 +14,8 @@ module io.varve.client {
   exports io.varve.client.admin;
   exports io.varve.client.bulk;
   exports io.varve.client.history;
+  exports io.varve.client.internal to
+      io.varve.spring;
   exports io.varve.client.lock;
   exports io.varve.client.queue;
   exports io.varve.client.report;

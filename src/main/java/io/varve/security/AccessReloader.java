@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.config.ConfigDataException;
+import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.context.SmartLifecycle;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /**
  * Applies the tokens, grants and secret prefixes that are added, changed or removed in the settings
@@ -229,10 +229,8 @@ public final class AccessReloader implements SmartLifecycle {
   private static String describe(RuntimeException failure) {
     return switch (failure) {
       case SecuritySettingsException refusal -> refusal.getMessage() + " " + refusal.action();
-      case MarkedYAMLException yaml ->
-          "A configuration file has a syntax error or a duplicate key in line "
-              + (yaml.getProblemMark().getLine() + 1)
-              + ". Correct it.";
+      case FailureAnalyzedException file ->
+          file.analysis().getDescription() + " " + file.analysis().getAction();
       case ConfigDataException missing -> String.valueOf(missing.getMessage());
       default ->
           "The configuration files cannot be read ("

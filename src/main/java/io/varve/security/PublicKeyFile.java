@@ -19,7 +19,7 @@ import org.springframework.core.io.ResourceLoader;
 final class PublicKeyFile {
   private static final Pattern PEM =
       Pattern.compile(
-          "\\s*-----BEGIN PUBLIC KEY-----([A-Za-z0-9+/=\\s]+)-----END PUBLIC KEY-----\\s*");
+          "\uFEFF?\\s*-----BEGIN PUBLIC KEY-----([A-Za-z0-9+/=\\s]+)-----END PUBLIC KEY-----\\s*");
   private static final int MIN_RSA_BITS = 2048;
 
   /** Treats a location as a file path, with or without the prefix "file:". */
@@ -46,7 +46,7 @@ final class PublicKeyFile {
 
   private static String text(String location, String prefix) {
     try {
-      return FILES.getResource(location).getContentAsString(StandardCharsets.US_ASCII);
+      return FILES.getResource(location).getContentAsString(StandardCharsets.UTF_8);
     } catch (IOException _) {
       throw refusal(prefix, "cannot be read");
     }
@@ -67,6 +67,7 @@ final class PublicKeyFile {
   private static SecuritySettingsException refusal(String prefix, String why) {
     return new SecuritySettingsException(
         "The file of " + prefix + ".public-key-location " + why + ".",
-        "Give it the key of the issuer as PEM: the lines from BEGIN PUBLIC KEY to END PUBLIC KEY.");
+        "Give it the key of the issuer as PEM in UTF-8: the lines from BEGIN PUBLIC KEY to END"
+            + " PUBLIC KEY.");
   }
 }

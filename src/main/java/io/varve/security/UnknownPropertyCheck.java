@@ -18,6 +18,14 @@ public final class UnknownPropertyCheck {
   private static final Pattern MISPLACED =
       Pattern.compile("(varve\\.)?((write|secret)?prefixes|expiresat)(\\.\\d+)?");
 
+  /** What a wrong encoding leaves in a variable, an argument or a file of a configuration tree. */
+  private static final Pattern MISREAD = Pattern.compile("[\\x{FEFF}\\x{FFFD}\\x00]");
+
+  /** Outside YAML, this becomes part of a prefix, which then hides nothing. */
+  private static final Pattern YAML_SYNTAX = Pattern.compile("^[\"'\\[]|\\s#");
+
+  private static final String SECRET_PREFIXES = SecurityProperties.PREFIX + ".secretprefixes";
+
   private UnknownPropertyCheck() {}
 
   /**
@@ -34,6 +42,20 @@ public final class UnknownPropertyCheck {
         throw new SecuritySettingsException(
             KNOWN.describeUnknown(written), "Correct or remove it.");
       }
+      checkText(written);
+    }
+  }
+
+  private static void checkText(RawSetting written) {
+    if (written.isAtOrBelow(SecurityProperties.PREFIX) && MISREAD.matcher(written.text()).find()) {
+      throw new SecuritySettingsException(
+          "The setting " + written + " has a byte-order mark, or is not UTF-8 text.",
+          "Save its file as UTF-8 without that mark. For a variable, set LC_ALL=C.UTF-8.");
+    }
+    if (written.isAtOrBelow(SECRET_PREFIXES) && YAML_SYNTAX.matcher(written.text()).find()) {
+      throw new SecuritySettingsException(
+          "The setting " + written + " has quotes, brackets or a comment as part of a prefix.",
+          "Remove them. If a prefix really has them, write it in Base64 after b64:.");
     }
   }
 
@@ -46,7 +68,7 @@ public final class UnknownPropertyCheck {
       }
     }
     if (inFiles.stream()
-            .filter(each -> each.isAtOrBelow("varve.security.secretprefixes"))
+            .filter(each -> each.isAtOrBelow(SECRET_PREFIXES))
             .map(RawSetting::source)
             .distinct()
             .count()

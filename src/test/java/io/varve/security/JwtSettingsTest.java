@@ -124,8 +124,9 @@ final class JwtSettingsTest {
     RSAKey key = new RSAKeyGenerator(2048).generate();
     settings("public-key-location=" + pem(key.toRSAPublicKey().getEncoded()), AUDIENCE)
         .check(JwtSettings.PREFIX);
-    settings("public-key-location=file:" + pem(key.toRSAPublicKey().getEncoded()), AUDIENCE)
-        .check(JwtSettings.PREFIX);
+    Path file = pem(key.toRSAPublicKey().getEncoded());
+    Files.writeString(file, '\uFEFF' + Files.readString(file));
+    settings("public-key-location=file:" + file, AUDIENCE).check(JwtSettings.PREFIX);
   }
 
   @Test

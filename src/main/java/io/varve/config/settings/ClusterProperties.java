@@ -1,6 +1,7 @@
 package io.varve.config.settings;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.varve.client.internal.TextReader;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.cluster.model.Member;
@@ -163,25 +164,34 @@ public record ClusterProperties(
         bundle.getProtocol(), managers.getKeyManagers()[0], managers.getTrustManagers()[0]);
   }
 
-  /** Reads the members file, in which commas or line breaks separate the members. */
+  /**
+   * Reads the members file, in which commas or line breaks separate the members, and {@code #}
+   * begins a comment.
+   */
   public DesiredMembersFile readMembersFile(int httpPort) {
+    Path file = Objects.requireNonNull(membersFile);
     try {
       return new DesiredMembersFile(
-          Objects.requireNonNull(membersFile),
-          text -> parse(List.of(text.strip().split("\\s*[,\\n][,\\s]*", -1)), httpPort));
+          file,
+          content -> {
+            String text = TextReader.textOf(content, file.toString()).replaceAll("#.*", "");
+            return parse(List.of(text.strip().split("\\s*[,\\r\\n][,\\s]*", -1)), httpPort);
+          });
     } catch (IOException e) {
-      throw invalidMembers(membersFile, "The file cannot be read: " + e + ".");
+      throw invalidMembers(file, "The file cannot be read: " + e + ".");
+    } catch (TextReader.NotTextException e) {
+      throw invalidMembers(file, String.valueOf(e.getMessage()));
     }
   }
 
   private List<Member> parse(List<String> texts, int httpPort) {
+    List<Member> all = texts.stream().map(text -> member(text, httpPort)).toList();
     if (texts.size() % 2 == 0) {
       throw invalidMembers(
           texts,
           "The number of members must be odd: a cluster with an even number"
               + " tolerates no more failures than a cluster with one member less.");
     }
-    List<Member> all = texts.stream().map(text -> member(text, httpPort)).toList();
     if (all.stream().map(Member::id).distinct().count() < all.size()) {
       throw invalidMembers(texts, "Each member needs a unique id.");
     }

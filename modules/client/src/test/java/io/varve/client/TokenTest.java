@@ -154,7 +154,7 @@ final class TokenTest {
     Files.writeString(tokenFile, "first\n");
     try (var varve = VarveClient.builder(uri).tokenFile(tokenFile).build()) {
       varve.get("k");
-      Files.writeString(tokenFile, "second\n");
+      Files.writeString(tokenFile, "\uFEFFsecond\r\n");
       varve.get("k");
     }
     assertThat(server.requests())

@@ -552,7 +552,11 @@ final class TestCluster implements AutoCloseable {
     try {
       return new DesiredMembersFile(
           fileOf(home),
-          text -> text.lines().map(id -> Objects.requireNonNull(listable.get(id))).toList());
+          content ->
+              new String(content, StandardCharsets.UTF_8)
+                  .lines()
+                  .map(id -> Objects.requireNonNull(listable.get(id)))
+                  .toList());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

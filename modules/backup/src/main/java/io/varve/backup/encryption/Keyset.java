@@ -17,6 +17,7 @@ import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,6 +96,10 @@ public record Keyset(String primary, Map<String, StreamingAead> keys) {
     try {
       return TinkJsonProtoKeysetFormat.parseKeyset(
           Files.readString(file), RegistryConfiguration.get(), InsecureSecretKeyAccess.get());
+    } catch (CharacterCodingException _) {
+      throw StoreErrors.of(
+          ErrorCode.BACKUP_KEY_MISSING,
+          "The keyset file %s is not UTF-8 text. Save it as UTF-8.".formatted(file));
     } catch (IOException e) {
       throw StoreErrors.of(
           ErrorCode.BACKUP_KEY_MISSING,

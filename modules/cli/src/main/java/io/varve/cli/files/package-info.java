@@ -1,4 +1,4 @@
-/** Replaces files as a whole. */
+/** Replaces files as a whole, and prepares YAML files for their parser. */
 @NullMarked
 package io.varve.cli.files;
 

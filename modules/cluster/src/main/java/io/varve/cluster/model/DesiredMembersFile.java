@@ -13,24 +13,25 @@ public final class DesiredMembersFile {
   private static final Logger log = LoggerFactory.getLogger(DesiredMembersFile.class);
 
   private final Path path;
-  private final Function<String, List<Member>> parser;
+  private final Function<byte[], List<Member>> parser;
   private final ThrottledWarning warning = new ThrottledWarning(log);
   private volatile List<Member> members;
 
   /**
    * Reads the file.
    *
-   * @param parser returns the members in a text, or throws if the text is not a valid list
+   * @param parser returns the members in the content of the file, or throws if that is not a valid
+   *     list
    * @throws IOException if the file cannot be read
    */
-  public DesiredMembersFile(Path path, Function<String, List<Member>> parser) throws IOException {
+  public DesiredMembersFile(Path path, Function<byte[], List<Member>> parser) throws IOException {
     this.path = path;
     this.parser = parser;
     this.members = read();
   }
 
   private List<Member> read() throws IOException {
-    return List.copyOf(parser.apply(Files.readString(path)));
+    return List.copyOf(parser.apply(Files.readAllBytes(path)));
   }
 
   /**

@@ -1,8 +1,11 @@
 package io.varve.spring.config;
 
 import io.varve.client.VarveEntry;
+import io.varve.client.internal.TextReader;
+import io.varve.client.internal.YamlSpelling;
 import io.varve.spring.config.refresh.InvalidConfigurationException;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,6 +17,8 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
@@ -22,7 +27,10 @@ import org.springframework.boot.origin.OriginTrackedValue;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.events.ScalarEvent;
 
 /**
  * Converts the entries below one prefix into properties. An entry is parsed as a YAML or properties
@@ -67,14 +75,16 @@ record EntryParser(String prefix, List<String> profiles) {
       if (document.matches()) {
         var target = document.group(1) == null ? sources : byProfile.get(document.group(1));
         if (target != null) {
-          documents(key, text(entry, entry::text))
+          documents(key, text(entry, () -> TextReader.textOf(entry.value().bytes(), key)))
               .forEach(each -> target.add(new Document(each, document.group(1) != null)));
         }
       } else if (!key.endsWith("/")) { // Consul has such a key for each folder
         single.put(
             name.replace('/', '.'),
             OriginTrackedValue.of(
-                withoutFinalNewline(text(entry, entry::text)), new KeyOrigin(key)));
+                withoutFinalNewline(
+                    text(entry, () -> TextReader.textOf(entry.value().bytes(), key))),
+                new KeyOrigin(key)));
       }
     }
     byProfile.values().forEach(sources::addAll);
@@ -97,7 +107,7 @@ record EntryParser(String prefix, List<String> profiles) {
       throws InvalidConfigurationException {
     try {
       return part.get();
-    } catch (IllegalStateException e) {
+    } catch (IllegalStateException | TextReader.NotTextException e) {
       throw new InvalidConfigurationException(
           "The key " + entry.key() + " or its value is not UTF-8. Move it out of the prefix.");
     }
@@ -152,7 +162,10 @@ record EntryParser(String prefix, List<String> profiles) {
   private static List<PropertySource<?>> loadYaml(String key, String text)
       throws IOException, InvalidConfigurationException {
     List<PropertySource<?>> documents =
-        new YamlPropertySourceLoader().load(ImportLocation.SCHEME + key, resource(key, text));
+        new YamlPropertySourceLoader()
+            .load(
+                ImportLocation.SCHEME + key,
+                resource(key, YamlSpelling.respell(text, EntryParser::scalars)));
     for (PropertySource<?> document : documents) {
       // Spring uses the property name "document" if the top level is a scalar or a list.
       if (Arrays.stream(((MapPropertySource) document).getPropertyNames())
@@ -164,6 +177,21 @@ record EntryParser(String prefix, List<String> profiles) {
       }
     }
     return documents;
+  }
+
+  private static Stream<YamlSpelling.Scalar> scalars(String document) {
+    var options = new LoaderOptions();
+    options.setCodePointLimit(Integer.MAX_VALUE);
+    return StreamSupport.stream(
+            new Yaml(options).parse(new StringReader(document)).spliterator(), false)
+        .filter(ScalarEvent.class::isInstance)
+        .map(ScalarEvent.class::cast)
+        .map(
+            each ->
+                new YamlSpelling.Scalar(
+                    each.getStartMark().getIndex(),
+                    each.getEndMark().getIndex(),
+                    each.isDQuoted()));
   }
 
   private static ByteArrayResource resource(String key, String text) {

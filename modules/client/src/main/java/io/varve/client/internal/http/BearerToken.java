@@ -3,9 +3,9 @@ package io.varve.client.internal.http;
 import io.varve.client.FailureKind;
 import io.varve.client.VarveException;
 import io.varve.client.VarveProblem;
+import io.varve.client.internal.TextReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -52,11 +52,11 @@ public final class BearerToken {
     return new BearerToken(
         () -> {
           try {
-            String now = Files.readString(file).strip();
+            String now = TextReader.textOf(file).strip();
             if (FORM.matcher(now).matches()) {
               last.set(now);
             }
-          } catch (IOException e) {
+          } catch (IOException | TextReader.NotTextException e) {
             if ("".equals(last.get())) {
               throw new IllegalStateException("Cannot read the token file " + file + ".", e);
             }
