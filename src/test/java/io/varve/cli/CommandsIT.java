@@ -18,11 +18,17 @@ import io.varve.client.queue.QueueJob;
 import io.varve.client.queue.VarveQueue;
 import io.varve.testing.SyncRecording;
 import io.varve.web.TokenFixture;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -279,7 +285,8 @@ final class CommandsIT {
     Files.writeString(file, lines);
     Ended refused = shell(LIMITED).run("import", file.toString());
     assertThat(refused.code()).as(refused.err()).isEqualTo(4);
-    assertThat(refused.err()).contains("in entry 30000 ");
+    assertThat(client.count(VarveScan.prefix("load/"))).isZero();
+    assertThat(importWithRightsLostAtThePrompt(file)).contains("FORBIDDEN", "in entry 30000 ");
     client.put("load/a/100000", "changed since");
     Ended ended = shell.run("import", file.toString());
     assertThat(ended.code()).as(ended.err()).isZero();
@@ -290,6 +297,50 @@ final class CommandsIT {
     assertThat(again.out()).contains("entries: 30000\n", "importedBefore: 0\n");
     assertThat(client.get("load/a/100000").orElseThrow().text()).isEqualTo("v");
     client.deleteRange(VarveScan.prefix("load/"));
+  }
+
+  /** Returns the messages of an import that passes its check, and then gets fewer rights. */
+  private String importWithRightsLostAtThePrompt(Path file) throws IOException {
+    Path token = Files.writeString(temp.resolve("changing.token"), ALL);
+    InputStream person =
+        new FilterInputStream(new ByteArrayInputStream(new byte[] {'y', '\n'})) {
+          @Override
+          public int read(byte[] target, int offset, int length) throws IOException {
+            Files.writeString(token, LIMITED);
+            return super.read(target, offset, length);
+          }
+        };
+    var err = new ByteArrayOutputStream();
+    var messages = new PrintStream(err, true, StandardCharsets.UTF_8);
+    var terminal =
+        new ShellEnvironment(person, err, messages, false, false, true, shell.environment());
+    assertThat(Cli.run(terminal, null, null, "import", file.toString(), "--token-file=" + token))
+        .isEqualTo(4);
+    return err.toString(StandardCharsets.UTF_8);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"import", "txn", "put a.json --file", "whoami --token-file"})
+  void fileInAnotherEncoding_isRefusedWithItsNameAndLine(String command) throws IOException {
+    Path file = temp.resolve("latin.json");
+    Files.writeString(file, "{\"key\":\"a\",\n\"value\":\"café\"}", StandardCharsets.ISO_8859_1);
+
+    Ended ended = shell.run((command + ' ' + file).split(" ", -1));
+
+    assertThat(ended.code()).isEqualTo(2);
+    assertThat(ended.err())
+        .matches("Line 2 of \\S*latin.json is not UTF-8 text. Save it as UTF-8.\n");
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void export_overAFile_keepsItsMode() throws IOException {
+    var mode = PosixFilePermissions.fromString("r--r-----");
+    Path file = Files.setPosixFilePermissions(Files.createFile(temp.resolve("mode.csv")), mode);
+
+    assertThat(shell.run("export", file.toString(), "--prefix", "users/").code()).isZero();
+
+    assertThat(Files.getPosixFilePermissions(file)).isEqualTo(mode);
   }
 
   @Test
@@ -377,7 +428,7 @@ final class CommandsIT {
     Ended ended = shell.runWith(edited, "import", "--from", format, "-");
     assertThat(ended.out()).as(ended.err()).startsWith("entries: 2\n");
 
-    String cut = export.substring(0, export.stripTrailing().lastIndexOf('\n') + 1);
+    String cut = export.substring(0, export.lastIndexOf('\n', export.length() - 2) + 1);
     ended = shell.runWith(cut, "import", "--from", format);
     assertThat(ended.code()).isEqualTo(2);
     assertThat(ended.err())

@@ -1,5 +1,6 @@
 package io.varve.cli;
 
+import io.varve.cli.formats.StrictJsonReader;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.cli.output.ExitCode;
@@ -17,9 +18,9 @@ import io.varve.client.admin.MirrorInfo;
 import io.varve.client.admin.PruneOptions;
 import io.varve.client.admin.VarveAdmin;
 import io.varve.client.admin.VerificationReport;
+import io.varve.client.internal.TextReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,9 +31,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -290,16 +289,12 @@ final class AdminCommands {
                       + " this key.")
           @Nullable String key)
       throws IOException {
-    byte[] json = file == null ? context.shell().in().readAllBytes() : Files.readAllBytes(file);
-    String transaction;
-    try {
-      transaction = JsonMapper.shared().readTree(json).toString();
-    } catch (StreamReadException e) { // its message may quote a value
-      throw new CommandException(
-          ExitCode.USAGE,
-          "The transaction is not valid JSON. Correct it at line %s, column %s."
-              .formatted(e.getLocation().getLineNr(), e.getLocation().getColumnNr()));
-    }
+    String transaction =
+        file == null
+            ? TextReader.textOf(context.shell().in(), ShellEnvironment.INPUT)
+            : TextReader.textOf(file);
+    StrictJsonReader.requireValid(transaction);
+    // The text is sent as it is, so that the server applies its rules to what the file says.
     JsonNode done = JsonFields.parse(message.client(context).runJson(transaction, key));
     context.printer().one(new CommandOutput(done, done.toPrettyString()));
     return done.path("succeeded").asBoolean() ? ExitCode.OK : ExitCode.CONFLICT;

@@ -68,7 +68,7 @@ final class ApplyCommands {
       throws IOException, InterruptedException {
     var _ = rollout.check();
     VarveScan range = VarveScan.prefix(prefix);
-    Plan plan = options.plan(context.client(), new KeyDirectory(directory, prefix));
+    Plan plan = options.plan(context, new KeyDirectory(directory, prefix));
     CommandOutput shown = plan.show(context.client(), reveal.of(context::caller));
     Printer printer = context.printer();
     if (printer.isText() || options.isDryRun) {
@@ -109,7 +109,7 @@ final class ApplyCommands {
       context.print(JsonFields.of("entries", directory.write(entries.iterator(), replaces)));
     }
     var secrets = new Secrets(context.caller().secrets());
-    if (directory.files().keySet().stream().anyMatch(secrets::hides)) {
+    if (directory.list().files().keySet().stream().anyMatch(secrets::hides)) {
       context.tell(
           "Warning: the directory has secrets in plain text. Keep them out of version"
               + " control.");
@@ -172,13 +172,22 @@ final class ApplyCommands {
                 + " run.")
     private @Nullable Long since;
 
-    private Plan plan(VarveClient client, KeyDirectory directory) throws IOException {
-      SortedMap<VarveKey, Path> files = directory.files();
+    private Plan plan(CommandContext context, KeyDirectory directory) throws IOException {
+      KeyDirectory.Listing listing = directory.list();
+      listing.leftOut().forEach(name -> context.tell("Left out, as hidden or a leftover: " + name));
+      SortedMap<VarveKey, Path> files = listing.files();
+      VarveClient client = context.client();
       long revision = AsOfOptions.newestRevision(client);
       Plan plan =
           Plan.of(
               files,
-              client.at(revision).scan(VarveScan.prefix(directory.prefix())),
+              client
+                  .at(revision)
+                  .scan(VarveScan.prefix(directory.prefix()))
+                  .filter(
+                      entry ->
+                          files.containsKey(entry.key())
+                              || !listing.spared().contains(entry.key())),
               revision,
               syntax,
               client.admin().limits());

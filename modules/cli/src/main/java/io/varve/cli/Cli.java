@@ -1,6 +1,7 @@
 package io.varve.cli;
 
 import io.varve.cli.connection.NewTokenCommand;
+import io.varve.cli.formats.StrictJsonReader;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandGroups;
 import io.varve.cli.output.ExitCode;
@@ -44,6 +45,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
 import picocli.CommandLine.TypeConversionException;
+import tools.jackson.core.JacksonException;
 
 /** The command line: runs one command, and returns an exit code that tells how it ended. */
 @Command(
@@ -158,7 +160,11 @@ public final class Cli {
       String argument = each.next();
       String joined =
           argument.equals("--config") && each.hasNext() ? argument + '=' + each.next() : argument;
-      settings.add(joined.replaceFirst("^--config=(?=[^-])", Matcher.quoteReplacement(setting)));
+      // Without a hint, Spring Boot would look for the name with its extension in lower case.
+      settings.add(
+          joined
+              .replaceFirst("^--config=.*(?!\\.[a-z]+$)(\\.(?i:ya?ml|properties))$", "$0[$1]")
+              .replaceFirst("^--config=(?=[^-])", Matcher.quoteReplacement(setting)));
     }
     return settings;
   }
@@ -395,9 +401,12 @@ public final class Cli {
     Exception cause =
         e instanceof UncheckedIOException && e.getCause() instanceof IOException io ? io : e;
     String message =
-        cause instanceof VarveException call
-            ? context.explain(call)
-            : String.valueOf(cause.getMessage());
+        switch (cause) {
+          case VarveException call -> context.explain(call);
+          case JacksonException json ->
+              "The input cannot be read: " + StrictJsonReader.reason(json);
+          default -> String.valueOf(cause.getMessage());
+        };
     if (cause instanceof IOException && message.contains("Broken pipe")) {
       return ExitCode.OK.code; // the reader, such as head, has seen enough
     }

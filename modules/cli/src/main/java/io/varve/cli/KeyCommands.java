@@ -58,16 +58,14 @@ final class KeyCommands {
       @Parameters(paramLabel = "KEY") VarveKey key) {
     VarveEntry entry = asOf.of(context.clientForOneRead()).get(key).orElseThrow(() -> missing(key));
     Printer printer = context.printer();
-    if (printer.isText()) {
-      byte[] value = entry.value().bytes();
-      printer.raw(value);
-      if (context.shell().printsToTerminal()
-          && value.length > 0
-          && value[value.length - 1] != '\n') {
-        printer.raw(new byte[] {'\n'}); // so that the prompt begins a line
-      }
-    } else {
+    if (!printer.isText()) {
       printer.one(CommandOutput.entry(entry));
+    } else if (context.shell().printsToTerminal()) {
+      // The printer escapes the text, and ends its last line.
+      String text = KeyEscaping.write(entry.value().bytes()).replace("\r\n", "\n");
+      printer.one(new CommandOutput(new JsonFields(), text.replaceFirst("\n\\z", "")));
+    } else {
+      printer.raw(entry.value().bytes());
     }
   }
 
@@ -115,10 +113,10 @@ final class KeyCommands {
     if (ifAbsent) {
       conditions.add(new VarveCondition.Exists(key, false));
     }
-    syntax.check(key.toString(), value);
     if (file != null) {
       syntax.check(file.toString(), value);
     }
+    syntax.check(key.toString(), value);
     var put = new VarveOperation.Put(key, value);
     LongSupplier write =
         () ->

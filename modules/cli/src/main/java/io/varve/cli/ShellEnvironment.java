@@ -32,6 +32,8 @@ record ShellEnvironment(
     boolean printsToTerminal,
     boolean isInteractive,
     Map<String, String> environment) {
+  /** The name of {@link #in} in messages. */
+  static final String INPUT = "the standard input";
 
   /** Creates a non-interactive environment, in which the command cannot prompt the user. */
   ShellEnvironment(

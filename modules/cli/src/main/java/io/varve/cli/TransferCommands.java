@@ -14,6 +14,7 @@ import io.varve.cli.formats.SkippedEntries;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.JsonFields;
+import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Plurals;
 import io.varve.cli.release.KeyDirectory;
 import io.varve.client.VarveClient;
@@ -23,23 +24,24 @@ import io.varve.client.VarveOperation;
 import io.varve.client.VarveScan;
 import io.varve.client.admin.NodeLimits;
 import io.varve.client.bulk.BulkLoadException;
+import io.varve.client.internal.TextReader;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.Reader;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.Iterator;
-import java.util.Spliterator;
-import java.util.Spliterators;
+import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -111,7 +113,9 @@ final class TransferCommands {
       @Nullable EntryFormat chosen,
       boolean isForced)
       throws IOException {
-    if (chosen == null && file != null && !file.toString().matches(".*\\.(ndjson|csv)(\\.gz)?")) {
+    if (chosen == null
+        && file != null
+        && !file.toString().matches("(?i).*\\.(ndjson|csv)(\\.gz)?")) {
       throw new CommandException(
           ExitCode.USAGE,
           "The file name must end with .ndjson or .csv, optionally followed by .gz. For another"
@@ -124,10 +128,11 @@ final class TransferCommands {
 
     try (Stream<VarveEntry> found = RangeCommands.entries(context.client(), asOf, scan)) {
       if (file == null) {
-        var _ = write(found.iterator(), format, context.shell().out(), context.shell());
+        ShellEnvironment shell = context.shell();
+        var _ = write(found.iterator(), format, shell.out(), shell.printsToTerminal(), shell);
       } else if (Files.exists(file) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
         try (OutputStream pipe = create(file, isCompressed(file))) {
-          var _ = write(found.iterator(), format, pipe, context.shell());
+          var _ = write(found.iterator(), format, pipe, false, context.shell());
         }
       } else {
         long entries = replace(file, found.iterator(), format, context.shell(), isForced);
@@ -151,7 +156,7 @@ final class TransferCommands {
     try (DraftFile draft = new DraftFile(file)) {
       long written;
       try (OutputStream out = create(draft.path(), isCompressed(file))) {
-        written = write(entries, format, out, shell);
+        written = write(entries, format, out, false, shell);
       }
       if (written == 0 && !isForced && hasOtherContent(file, draft.path())) {
         throw new CommandException(
@@ -159,6 +164,7 @@ final class TransferCommands {
             "The range has no keys, so %s was left alone. Check the spelling, or add --force."
                 .formatted(file));
       }
+      draft.keepMode();
       draft.renameDurably();
       return written;
     }
@@ -174,13 +180,19 @@ final class TransferCommands {
   }
 
   private static long write(
-      Iterator<VarveEntry> entries, EntryFormat format, OutputStream out, ShellEnvironment shell)
+      Iterator<VarveEntry> entries,
+      EntryFormat format,
+      OutputStream out,
+      boolean isTerminal,
+      ShellEnvironment shell)
       throws IOException {
     try (ProgressMeter progress = new ProgressMeter(shell)) {
       var lines = new BufferedOutputStream(out, BUFFER_BYTES);
       lines.write(format.header().getBytes(StandardCharsets.UTF_8));
       while (entries.hasNext()) {
-        lines.write(format.write(entries.next()).getBytes(StandardCharsets.UTF_8));
+        String line = format.write(entries.next());
+        lines.write(
+            (isTerminal ? KeyEscaping.forTerminal(line) : line).getBytes(StandardCharsets.UTF_8));
         progress.add(1);
       }
       lines.write(format.endMark(progress.done()).getBytes(StandardCharsets.UTF_8));
@@ -263,16 +275,12 @@ final class TransferCommands {
     var cache = new EntryCache(Runtime.getRuntime().maxMemory() / 4);
     boolean isCached = false;
     if (regular != null && before == 0) { // validate the whole file before any write
-      Instant now = Cli.usersClock().instant();
       SkippedEntries found = skipped.empty();
-      try (InputStream in = open(regular, context.shell())) {
+      try (Reader in = open(regular, context.shell())) {
         preview(
             context,
             confirmation,
-            format.read(in, found, !noEndMark).stream()
-                .filter(found::admits)
-                .peek(entry -> EntrySource.checkExpiry(entry, now))
-                .peek(cache::add));
+            checked(context, format.read(in, found, !noEndMark), found, cache));
       }
       isCached = cache.isComplete();
       skipped = isCached ? found : skipped;
@@ -287,7 +295,7 @@ final class TransferCommands {
         var _ = warnIfWritten(context, etcd.end());
       }
     } else {
-      try (InputStream in = open(file, context.shell())) {
+      try (Reader in = open(file, context.shell())) {
         entries =
             load(
                 context, message, format.read(in, skipped, !noEndMark).stream(), skipped, position);
@@ -299,6 +307,38 @@ final class TransferCommands {
   }
 
   /**
+   * Returns the entries that an import would write, and adds them to the cache. The stream throws
+   * at an entry that the server would refuse.
+   */
+  private static Stream<VarveOperation.Put> checked(
+      CommandContext context, EntrySource source, SkippedEntries found, EntryCache cache) {
+    Clock clock = Cli.usersClock();
+    Instant now = clock.instant();
+    List<VarveScan> writable = context.caller().rights().write();
+    SkippedEntries unreported =
+        found.empty(); // the load counts them, as more may expire until then
+    return new CountingEntryIterator(
+            source.stream().peek(each -> EntrySource.checkExpiry(each, now)))
+        .rest()
+        .filter(found::admits)
+        .peek(cache::add)
+        .filter(entry -> unreported.isLive(entry, clock))
+        .peek(entry -> requireWritable(entry.key(), writable));
+  }
+
+  private static void requireWritable(VarveKey key, List<VarveScan> writable) {
+    for (VarveScan range : writable) {
+      if (range.isAll() || range.intersection(VarveScan.key(key)).isPresent()) {
+        return;
+      }
+    }
+    throw new CommandException(
+        ExitCode.REFUSED,
+        "Nothing was written: you may not write the key %s. varve whoami shows your rights."
+            .formatted(KeyEscaping.writeLine(key.bytes())));
+  }
+
+  /**
    * Reads all entries, and throws if an entry is invalid. On a terminal, this method also shows the
    * first keys and asks for confirmation.
    */
@@ -306,10 +346,7 @@ final class TransferCommands {
       CommandContext context, ConfirmOption confirmation, Stream<VarveOperation.Put> entries) {
     KeyPreview keys;
     try (var progress = new ProgressMeter(context.shell(), "entries checked")) {
-      keys =
-          KeyPreview.of(
-              new CountingEntryIterator(entries.peek(_ -> progress.add(1))),
-              VarveOperation.Put::key);
+      keys = KeyPreview.of(entries.peek(_ -> progress.add(1)).iterator(), VarveOperation.Put::key);
     }
     if (confirmation.asks(context)) {
       keys.confirm(
@@ -327,12 +364,12 @@ final class TransferCommands {
   private static EtcdApiImport.Result copyDump(
       CommandContext context, @Nullable Path file, SkippedEntries skipped) throws IOException {
     if (file != null && Files.isRegularFile(file)) { // validate the whole dump before any write
-      try (InputStream in = open(file, context.shell())) {
+      try (Reader in = open(file, context.shell())) {
         new CountingEntryIterator(EntryFormat.ETCD.read(in, skipped.empty(), false).stream())
             .skip(Long.MAX_VALUE);
       }
     }
-    try (InputStream in = open(file, context.shell())) {
+    try (Reader in = open(file, context.shell())) {
       return copy(context, EtcdSource.ofDump(in, skipped));
     }
   }
@@ -404,22 +441,24 @@ final class TransferCommands {
     if (entries > 0) {
       return ExitCode.OK;
     }
-    context.tell("Nothing was imported: the source has no entries.");
+    context.tell("Nothing was imported: the source has no entries to write.");
     return ExitCode.NOT_FOUND;
   }
 
   /**
-   * Opens a file or a pipe, or standard input if {@code file} is null. Input in gzip format is
-   * recognized by its first bytes, and is decompressed.
+   * Opens the text of a file or a pipe, or standard input if {@code file} is null. Input in gzip
+   * format is recognized by its first bytes, and is decompressed.
    */
-  private static InputStream open(@Nullable Path file, ShellEnvironment shell) throws IOException {
+  private static Reader open(@Nullable Path file, ShellEnvironment shell) throws IOException {
     // FileInputStream is used, because the streams from Files seek, which fails on a pipe.
     var in =
         new BufferedInputStream(file == null ? shell.in() : new FileInputStream(file.toFile()));
     in.mark(Short.BYTES);
     boolean isCompressed = (in.read() | in.read() << Byte.SIZE) == GZIPInputStream.GZIP_MAGIC;
     in.reset();
-    return isCompressed ? new GZIPInputStream(in, BUFFER_BYTES) : in;
+    return new TextReader(
+        isCompressed ? new GZIPInputStream(in, BUFFER_BYTES) : in,
+        file == null ? ShellEnvironment.INPUT : file.toString());
   }
 
   /**
@@ -436,7 +475,7 @@ final class TransferCommands {
         new EtcdKeyImport(context.connection(), context.admin().limits(), skipped)) {
       var others =
           new CountingEntryIterator(source.filter(skipped::admits).filter(etcdKeys::passesOn));
-      return loadInBulk(context, message, others, position) + etcdKeys.finish();
+      return loadInBulk(context, message, others, skipped, position) + etcdKeys.finish();
     }
   }
 
@@ -445,6 +484,7 @@ final class TransferCommands {
       CommandContext context,
       MessageOption message,
       CountingEntryIterator source,
+      SkippedEntries skipped,
       ImportResumeFile position) {
     VarveClient client =
         message.isPresent()
@@ -453,21 +493,24 @@ final class TransferCommands {
     long before = position.entries();
     source.skip(before);
     try (ProgressMeter progress = new ProgressMeter(context.shell())) {
-      var rest = Spliterators.spliteratorUnknownSize(source, Spliterator.ORDERED);
+      // Entries expire between runs, so a resumed import skips expired entries like any others. As
+      // the position counts only written ones, it may repeat entries, but never misses one.
+      Clock clock = Cli.usersClock();
       var _ =
           client.bulkLoad(
-              StreamSupport.stream(rest, false),
+              source.rest().filter(entry -> skipped.isLive(entry, clock)),
               chunk -> {
                 progress.add(chunk.operations());
                 position.advance(before + chunk.operationsSoFar(), chunk.revision(), source.last());
               });
       return progress.done();
     } catch (BulkLoadException e) {
-      throw e.getCause() instanceof CommandException unreadable
-          ? stopped(position, unreadable.exitCode(), unreadable.getMessage())
+      throw e.getCause() instanceof CommandException
+              || e.getCause() instanceof TextReader.NotTextException
+          ? stopped(position, ExitCode.of(e.getCause()), e.getCause().getMessage())
           : stopped(position, e);
-    } catch (CommandException unreadable) {
-      throw stopped(position, unreadable.exitCode(), unreadable.getMessage());
+    } catch (CommandException | TextReader.NotTextException unreadable) {
+      throw stopped(position, ExitCode.of(unreadable), unreadable.getMessage());
     }
   }
 
@@ -487,6 +530,6 @@ final class TransferCommands {
   }
 
   private static boolean isCompressed(Path file) {
-    return file.toString().endsWith(GZIP);
+    return file.toString().toLowerCase(Locale.ROOT).endsWith(GZIP);
   }
 }

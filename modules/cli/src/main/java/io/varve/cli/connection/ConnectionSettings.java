@@ -3,8 +3,9 @@ package io.varve.cli.connection;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.TextReader;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -158,7 +159,7 @@ public record ConnectionSettings(
     Map<String, String> profile = new HashMap<>();
     for (String setting : all.stringPropertyNames()) {
       if (setting.startsWith(prefix)) {
-        profile.put(setting.substring(prefix.length()), all.getProperty(setting));
+        profile.put(setting.substring(prefix.length()), all.getProperty(setting).strip());
       }
     }
     if (name != null && !profile.containsKey("url")) {
@@ -201,8 +202,8 @@ public record ConnectionSettings(
     Properties settings = new Properties();
     Path file = settingsFile(environment);
     if (Files.exists(file)) {
-      try (Reader reader = Files.newBufferedReader(file)) {
-        settings.load(reader);
+      try {
+        settings.load(new StringReader(TextReader.textOf(file)));
       } catch (IOException e) {
         throw new CommandException(ExitCode.USAGE, "Cannot read " + file + ": " + e.getMessage());
       }
@@ -212,8 +213,8 @@ public record ConnectionSettings(
 
   private static String read(Path tokenFile) {
     try {
-      return Files.readString(tokenFile).strip();
-    } catch (IOException _) { // its message may quote the content
+      return TextReader.textOf(tokenFile).strip();
+    } catch (IOException _) {
       throw new CommandException(
           ExitCode.USAGE,
           "Cannot read the token file " + tokenFile + ". Check its path and permissions.");

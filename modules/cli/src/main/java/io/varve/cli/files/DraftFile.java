@@ -17,6 +17,7 @@ public final class DraftFile implements AutoCloseable {
   private final Path target;
   private final Path directory;
   private final Path path;
+  private boolean keepsMode;
 
   /** Creates an empty draft in the directory of {@code target}. */
   public DraftFile(Path target) throws IOException {
@@ -48,6 +49,22 @@ public final class DraftFile implements AutoCloseable {
     return path;
   }
 
+  /** Makes {@link #renameDurably} keep the permissions of an existing target. */
+  public void keepMode() {
+    keepsMode = true;
+  }
+
+  /** Gives a file the permissions of the file that it replaces, if both exist. */
+  public static void copyMode(Path old, Path replacement) throws IOException {
+    if (isPosix(old) && Files.isRegularFile(old) && Files.isRegularFile(replacement)) {
+      Files.setPosixFilePermissions(replacement, Files.getPosixFilePermissions(old));
+    }
+  }
+
+  private static boolean isPosix(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+  }
+
   /** Replaces the target atomically, but without a sync. */
   public void rename() throws IOException {
     Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);
@@ -56,11 +73,14 @@ public final class DraftFile implements AutoCloseable {
   /** Replaces the target, so that a power failure leaves the old file or the whole new file. */
   public void renameDurably() throws IOException {
     try (FileChannel content = FileChannel.open(path, StandardOpenOption.WRITE)) {
+      if (keepsMode) { // only now, because the mode may forbid opening the file
+        copyMode(target, path);
+      }
       content.force(true);
     }
     rename();
     // Windows cannot open a directory.
-    if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+    if (isPosix(directory)) {
       try (FileChannel entries = FileChannel.open(directory)) {
         entries.force(true);
       }

@@ -4,14 +4,17 @@ import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
+import io.varve.client.internal.TextReader;
 import java.time.format.DateTimeParseException;
 import java.util.Iterator;
 import java.util.Objects;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.exc.StreamReadException;
-import tools.jackson.core.exc.UnexpectedEndOfInputException;
+import tools.jackson.core.JacksonException;
 
 /** Iterates over the entries to import and counts them, so that an error names the entry. */
 public final class CountingEntryIterator implements Iterator<VarveOperation.Put> {
@@ -29,6 +32,12 @@ public final class CountingEntryIterator implements Iterator<VarveOperation.Put>
     while (count < wanted && hasNext()) {
       next();
     }
+  }
+
+  /** Returns the entries that are still to be read. */
+  public Stream<VarveOperation.Put> rest() {
+    return StreamSupport.stream(
+        Spliterators.spliteratorUnknownSize(this, Spliterator.ORDERED), false);
   }
 
   /** The key that was read last. */
@@ -52,7 +61,7 @@ public final class CountingEntryIterator implements Iterator<VarveOperation.Put>
   private <T> T numbered(Supplier<T> step) {
     try {
       return step.get();
-    } catch (CommandException e) { // from the store that is read
+    } catch (CommandException | TextReader.NotTextException e) { // they name their own place
       throw e;
     } catch (RuntimeException e) {
       throw new CommandException(
@@ -64,10 +73,7 @@ public final class CountingEntryIterator implements Iterator<VarveOperation.Put>
   private static String reason(RuntimeException failure) {
     return switch (failure) {
       case DateTimeParseException _ -> "its expiry is not a time such as 2030-01-31T12:00:00Z.";
-      case UnexpectedEndOfInputException _ -> "the input ends too early.";
-      case StreamReadException e when e.getOriginalMessage().startsWith("Duplicate") ->
-          "it has a duplicate member.";
-      case StreamReadException _ -> "it is not valid JSON.";
+      case JacksonException json -> StrictJsonReader.reason(json);
       default -> String.valueOf(failure.getMessage());
     };
   }

@@ -5,70 +5,120 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveOperation;
+import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
+import java.io.Reader;
 import java.io.UncheckedIOException;
-import java.nio.charset.CharacterCodingException;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.commons.csv.CSVException;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
-import org.apache.commons.io.input.BOMInputStream;
+import org.apache.commons.csv.QuoteMode;
+import org.apache.commons.io.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes entries as CSV (RFC 4180). A file has a header, a row for each entry, and
- * finally the end mark, which is a row without a key.
+ * Reads and writes entries as CSV (RFC 4180). An export has a header, a row for each entry, and
+ * finally the end mark, which is an empty line, so that other programs read only the entries. The
+ * end mark of 0.5.0 is a row without a key, which counts the entries.
  */
 final class CsvEntries implements EntrySource {
-  private static final String KEY = "key";
-  private static final String VALUE = "value";
-  private static final String CONTENT_TYPE = "contentType";
-  private static final String EXPIRES_AT = "expiresAt";
-  private static final List<String> COLUMNS = List.of(KEY, VALUE, CONTENT_TYPE, EXPIRES_AT);
-  private static final Pattern MARK = Pattern.compile("done: (\\d{1,18}) entries");
-  private static final List<String> BLANK = List.of("");
+  static final String HEADER = "key,value,contentType,expiresAt\n";
+  static final String END_MARK = "\n";
 
+  private static final Pattern COUNTING_MARK = Pattern.compile("done: (\\d{1,18}) entries");
+
+  /** The characters that begin a formula, also in their full-width forms. */
+  private static final String FORMULA = "=+-@\uFF1D\uFF0B\uFF0D\uFF20";
+
+  private static final Pattern NEGATIVE_NUMBER = Pattern.compile("-\\d+(\\.\\d+)?([eE][-+]?\\d+)?");
+
+  private final CsvHeader header;
   private final CSVParser parser;
   private final Iterator<CSVRecord> rows;
-  private final List<String> columns;
   private final EndMarkValidator mark;
 
-  /** Reads the header, which may follow a byte-order mark. */
-  CsvEntries(InputStream in, EndMarkValidator mark) throws IOException {
-    InputStream text = BOMInputStream.builder().setInputStream(in).get();
-    this.parser = CSVFormat.RFC4180.parse(new InputStreamReader(text, UTF_8.newDecoder()));
+  /**
+   * Whether the file begins exactly as an export does. Any other file was saved by another program,
+   * which need not keep an empty line.
+   */
+  private final boolean isExport;
+
+  private boolean isAfterEmptyRow;
+
+  /** The line in which the last row began. */
+  private long line;
+
+  /** Reads the header. */
+  CsvEntries(Reader in, SkippedEntries skipped, EndMarkValidator mark) throws IOException {
+    var text = new BufferedReader(in);
+    char[] start = new char[HEADER.length()];
+    text.mark(start.length);
+    this.isExport = HEADER.equals(new String(start, 0, IOUtils.read(text, start)));
+    text.reset();
+    this.header = CsvHeader.find(text);
+    // An empty cell without quotes becomes null, which tells an empty line from a row cut after "".
+    this.parser =
+        CSVFormat.RFC4180
+            .builder()
+            .setDelimiter(header.separator())
+            .setIgnoreSurroundingSpaces(header.isPadded())
+            .setNullString("")
+            .setQuoteMode(QuoteMode.ALL_NON_NULL)
+            .get()
+            .parse(text);
     this.rows = parser.iterator();
     this.mark = mark;
-    List<String> names = nextRow();
-    if (names == null
-        || !COLUMNS.containsAll(names)
-        || !names.containsAll(List.of(KEY, VALUE))
-        || Set.copyOf(names).size() != names.size()) {
-      throw new IllegalArgumentException(
-          "The first line must name each column once: key, value, and optionally contentType and"
-              + " expiresAt.");
+    if (header.line() > 1) {
+      skipped.note("Skipped the text above the header, which is in line " + header.line() + '.');
     }
-    this.columns = names;
-  }
-
-  static String header() {
-    return line(COLUMNS.toArray());
   }
 
   static String row(VarveEntry entry) {
-    return line(
-        KeyEscaping.write(entry.key().bytes()),
-        KeyEscaping.write(entry.value().bytes()),
-        entry.value().declaredContentType().map(CsvEntries::typeCell).orElse(""),
-        entry.value().expiresAt().map(Instant::toString).orElse(""));
+    return CSVFormat.RFC4180.format(
+            cell(entry.key().bytes()),
+            cell(entry.value().bytes()),
+            entry.value().declaredContentType().map(CsvEntries::typeCell).orElse(""),
+            entry.value().expiresAt().map(Instant::toString).orElse(""))
+        + '\n';
+  }
+
+  /** Returns text that is harmless in a spreadsheet, and that an import reads as these bytes. */
+  private static String cell(byte[] bytes) {
+    String text = KeyEscaping.write(bytes);
+    return isUnsafe(text) && !NEGATIVE_NUMBER.matcher(text).matches()
+        ? KeyEscaping.base64(bytes)
+        : text;
+  }
+
+  /**
+   * Returns whether a text has a control character, or may begin a formula. A spreadsheet that is
+   * set to another separator also begins a cell after a semicolon, a tab or a line break.
+   */
+  private static boolean isUnsafe(String text) {
+    boolean isAtStart = true;
+    char previous = 0;
+    for (int i = 0; i < text.length(); i++) {
+      char next = text.charAt(i);
+      boolean beginsCell =
+          isAtStart
+              || previous == ';'
+              || previous == '\t'
+              || (next == '=' && (previous == '\n' || previous == '\r'));
+      if ((beginsCell && FORMULA.indexOf(next) >= 0)
+          || (Character.isISOControl(next) && (i == 0 ? "\n" : "\t\n\r").indexOf(next) < 0)) {
+        return true;
+      }
+      isAtStart = isAtStart && (next <= ' ' || Character.isSpaceChar(next));
+      previous = next;
+    }
+    return false;
   }
 
   /**
@@ -77,49 +127,40 @@ final class CsvEntries implements EntrySource {
    */
   private static String typeCell(String type) {
     byte[] bytes = type.getBytes(UTF_8);
-    return type.isEmpty() ? KeyEscaping.base64(bytes) : KeyEscaping.write(bytes);
-  }
-
-  static String endMark(long entries) {
-    // Commons CSV would put an empty string into quotes at the start of a row.
-    return line(null, "done: " + entries + " entries", "", "");
-  }
-
-  private static String line(@Nullable Object... cells) {
-    return CSVFormat.RFC4180.format(cells) + '\n';
+    return type.isEmpty() ? KeyEscaping.base64(bytes) : cell(bytes);
   }
 
   @Override
   public VarveOperation.@Nullable Put next() throws IOException {
     for (List<String> row = nextRow(); row != null; row = nextRow()) {
-      if (row.equals(BLANK)) {
+      if (row.size() == 1 ? row.getFirst().isBlank() : row.stream().allMatch(String::isEmpty)) {
         continue;
       }
-      if (row.size() != columns.size()) {
-        throw new IllegalArgumentException(
-            "The row has " + row.size() + " cells, but the header has " + columns.size() + '.');
-      }
-      Matcher end = MARK.matcher(cell(row, VALUE));
-      if (!cell(row, KEY).isEmpty() || !end.matches()) {
+      header.requireFit(row, line);
+      Matcher end = COUNTING_MARK.matcher(header.cell(row, CsvHeader.VALUE));
+      if (!header.cell(row, CsvHeader.KEY).isEmpty() || !end.matches()) {
         mark.onEntry();
         return entry(row);
       }
       mark.onMark(Long.parseLong(end.group(1)));
     }
-    mark.onEnd();
+    if (isExport && !isAfterEmptyRow) {
+      mark.onEnd();
+    }
     return null;
   }
 
   /** Returns the cells of the next row, or null at the end of the input. */
   private @Nullable List<String> nextRow() throws IOException {
-    long line = parser.getCurrentLineNumber() + 1;
+    line = header.line() + parser.getCurrentLineNumber() + 1;
     try {
-      return rows.hasNext() ? rows.next().toList() : null;
-    } catch (UncheckedIOException e) {
-      if (e.getCause() instanceof CharacterCodingException) {
-        throw new IllegalArgumentException(
-            "The file is not in UTF-8. Convert it, for instance with iconv.", e);
+      if (!rows.hasNext()) {
+        return null;
       }
+      CSVRecord row = rows.next();
+      isAfterEmptyRow = row.stream().allMatch(Objects::isNull);
+      return row.stream().map(cell -> Objects.requireNonNullElse(cell, "")).toList();
+    } catch (UncheckedIOException e) {
       if (e.getCause() instanceof CSVException) {
         throw new IllegalArgumentException(
             "The row at line "
@@ -132,17 +173,12 @@ final class CsvEntries implements EntrySource {
   }
 
   private VarveOperation.Put entry(List<String> row) {
-    String type = cell(row, CONTENT_TYPE);
-    String expiresAt = cell(row, EXPIRES_AT);
+    String type = header.cell(row, CsvHeader.CONTENT_TYPE);
+    String expiresAt = header.cell(row, CsvHeader.EXPIRES_AT);
     return EntrySource.put(
-        KeyEscaping.read(cell(row, KEY)),
-        KeyEscaping.read(cell(row, VALUE)),
+        KeyEscaping.read(header.cell(row, CsvHeader.KEY)),
+        KeyEscaping.read(header.cell(row, CsvHeader.VALUE)),
         type.isEmpty() ? null : new String(KeyEscaping.read(type), UTF_8),
         expiresAt.isEmpty() ? null : expiresAt);
-  }
-
-  private String cell(List<String> row, String column) {
-    int index = columns.indexOf(column);
-    return index < 0 ? "" : row.get(index);
   }
 }

@@ -2,7 +2,7 @@ package io.varve.cli.formats;
 
 import io.varve.client.VarveEntry;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.Reader;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ public enum EntryFormat {
 
   /** Returns the format that the name of a file indicates, whether it is compressed or not. */
   public static EntryFormat of(@Nullable Path file) {
-    return file != null && file.toString().matches(".*\\.csv(\\.gz)?") ? CSV : NDJSON;
+    return file != null && file.toString().matches("(?i).*\\.[ct]sv(\\.gz)?") ? CSV : NDJSON;
   }
 
   /** The name as typed on the command line. */
@@ -30,7 +30,7 @@ public enum EntryFormat {
 
   /** The first line of a file; empty if the format has no header. */
   public String header() {
-    return this == CSV ? CsvEntries.header() : "";
+    return this == CSV ? CsvEntries.HEADER : "";
   }
 
   /** Formats an entry as a line, with its line end. */
@@ -40,7 +40,7 @@ public enum EntryFormat {
 
   /** Returns the last line of a file, which shows that the file is complete. */
   public String endMark(long entries) {
-    return this == CSV ? CsvEntries.endMark(entries) : JsonEntries.endMark(entries);
+    return this == CSV ? CsvEntries.END_MARK : JsonEntries.endMark(entries);
   }
 
   /**
@@ -48,11 +48,11 @@ public enum EntryFormat {
    *
    * @param hasEndMark whether an export must end with its mark
    */
-  public EntrySource read(InputStream in, SkippedEntries skipped, boolean hasEndMark)
+  public EntrySource read(Reader in, SkippedEntries skipped, boolean hasEndMark)
       throws IOException {
     return switch (this) {
       case NDJSON -> new JsonEntries(in, new EndMarkValidator(hasEndMark));
-      case CSV -> new CsvEntries(in, new EndMarkValidator(hasEndMark));
+      case CSV -> new CsvEntries(in, skipped, new EndMarkValidator(hasEndMark));
       case ETCD -> new EtcdDumpReader(in, skipped);
       case CONSUL -> new ConsulExportReader(in, skipped);
     };

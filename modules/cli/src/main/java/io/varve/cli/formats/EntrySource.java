@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public interface EntrySource {
   Duration MAX_TTL = Duration.ofDays(100 * 365);
   int MAX_TYPE_LENGTH = 255;
+  Pattern BARE_OFFSET = Pattern.compile("[-+]\\d\\d(?=\\d\\d$)");
 
   /** Returns the next entry, or null at the end of a complete input. */
   VarveOperation.@Nullable Put next() throws IOException;
@@ -44,9 +46,14 @@ public interface EntrySource {
     StrictJsonReader.require(
         contentType == null || isContentType(contentType),
         "its content type is not printable ASCII of at most 255 characters.");
-    Instant expiry = expiresAt == null ? null : Instant.parse(expiresAt);
+    Instant expiry = expiresAt == null ? null : instant(expiresAt);
     return new VarveOperation.Put(
         VarveKey.of(key), VarveValue.of(value, contentType).expiringAt(expiry));
+  }
+
+  /** Also takes {@code 2030-01-31 12:00:00+0100}, as pandas and databases write a time. */
+  private static Instant instant(String text) {
+    return Instant.parse(BARE_OFFSET.matcher(text.replace(' ', 'T')).replaceFirst("$0:"));
   }
 
   /** Throws if a server would refuse the expiry of an entry at the time {@code now}. */

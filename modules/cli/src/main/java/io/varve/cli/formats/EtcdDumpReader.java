@@ -6,7 +6,7 @@ import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Plurals;
 import io.varve.client.VarveOperation;
-import java.io.InputStream;
+import java.io.Reader;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -53,7 +53,7 @@ final class EtcdDumpReader implements EntrySource, EtcdSource {
   private long entries;
   private boolean hasValues;
 
-  EtcdDumpReader(InputStream in, SkippedEntries skipped) {
+  EtcdDumpReader(Reader in, SkippedEntries skipped) {
     this.parser = StrictJsonReader.open(in);
     this.skipped = skipped;
     this.hasValues = skipped.takesEmptyDumps();

@@ -1,6 +1,6 @@
 package io.varve.cli.formats;
 
-import java.io.InputStream;
+import java.io.Reader;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ public interface EtcdSource {
   record End(long revision, boolean wasWritten) {}
 
   /** Opens the output of {@code etcdctl get --prefix '' -w json}. */
-  static EtcdSource ofDump(InputStream in, SkippedEntries skipped) {
+  static EtcdSource ofDump(Reader in, SkippedEntries skipped) {
     return new EtcdDumpReader(in, skipped);
   }
 

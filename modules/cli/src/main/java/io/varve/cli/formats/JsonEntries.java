@@ -8,7 +8,7 @@ import io.varve.cli.output.KeyEscaping;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
-import java.io.InputStream;
+import java.io.Reader;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ final class JsonEntries implements EntrySource {
   private final boolean isArray;
   private final EndMarkValidator mark;
 
-  JsonEntries(InputStream in, EndMarkValidator mark) {
+  JsonEntries(Reader in, EndMarkValidator mark) {
     this.parser = StrictJsonReader.openWithDuplicates(in);
     this.isArray = StrictJsonReader.skip(parser, JsonToken.START_ARRAY);
     this.mark = isArray ? new EndMarkValidator(false) : mark;

@@ -5,6 +5,9 @@ import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
 import io.varve.client.VarveValue;
 import java.io.PrintStream;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -18,12 +21,18 @@ public final class SkippedEntries {
   private final long maxKeyBytes;
   private final long maxValueBytes;
   private final Map<String, Finding> findings = new TreeMap<>();
+  private final List<String> notes = new ArrayList<>();
   private long leftOut;
   private boolean takesEmptyDumps;
 
   public SkippedEntries(long maxKeyBytes, long maxValueBytes) {
     this.maxKeyBytes = maxKeyBytes;
     this.maxValueBytes = maxValueBytes;
+  }
+
+  /** Adds a sentence about the whole input to the report. */
+  void note(String sentence) {
+    notes.add(sentence);
   }
 
   void changed(String how, byte[] key) {
@@ -60,6 +69,19 @@ public final class SkippedEntries {
     return false;
   }
 
+  /**
+   * Returns whether an entry has not expired, and otherwise counts it. Writing an expired entry
+   * would delete the live key of that name. It is not {@link #leftOut}, because nothing is lost.
+   */
+  public boolean isLive(VarveOperation.Put entry, InstantSource clock) {
+    boolean isLive =
+        entry.value().expiresAt().map(end -> end.isAfter(clock.instant())).orElse(true);
+    if (!isLive) {
+      changed("Skipped because the entry has expired", entry.key().bytes());
+    }
+    return isLive;
+  }
+
   /** Returns a new, empty counter with the same limits. */
   public SkippedEntries empty() {
     return new SkippedEntries(maxKeyBytes, maxValueBytes).takingEmptyDumps(takesEmptyDumps);
@@ -88,6 +110,7 @@ public final class SkippedEntries {
   }
 
   public void report(PrintStream err) {
+    notes.forEach(err::println);
     findings.forEach(
         (how, finding) -> err.println(how + ": " + finding.entries + ", first " + finding.first));
   }

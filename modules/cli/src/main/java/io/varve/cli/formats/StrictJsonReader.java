@@ -1,12 +1,17 @@
 package io.varve.cli.formats;
 
-import java.io.InputStream;
+import java.io.Reader;
+import java.io.StringReader;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -14,10 +19,10 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads the JSON of an import value by value, as strictly as the server does. A field that is
- * unknown, repeated, missing or of the wrong type causes an exception.
+ * Reads the JSON of a file value by value, as strictly as the server does. A field that is unknown,
+ * repeated, missing or of the wrong type causes an exception.
  */
-final class StrictJsonReader {
+public final class StrictJsonReader {
   /**
    * The mapper for imports. It accepts strings of any length, because the server decides how large
    * a value may be.
@@ -34,17 +39,41 @@ final class StrictJsonReader {
 
   private StrictJsonReader() {}
 
-  /** Returns a parser at the first token of {@code in}, after a byte-order mark. */
-  static JsonParser open(InputStream in) {
+  /** Throws unless a text is one JSON value without duplicate members. */
+  public static void requireValid(String json) {
+    try (JsonParser parser = open(new StringReader(json))) {
+      parser.skipChildren().clearCurrentToken();
+      requireEnd(parser);
+    }
+  }
+
+  /** Returns the cause and the place of a failure. The parser's own message may quote a value. */
+  public static String reason(JacksonException failure) {
+    String cause =
+        switch (failure) {
+          case UnexpectedEndOfInputException _ -> "it ends too early";
+          case StreamReadException e when e.getOriginalMessage().startsWith("Duplicate") ->
+              "it has a duplicate member";
+          case StreamReadException _ -> "it is not valid JSON";
+          default -> "a field has the wrong type or size";
+        };
+    TokenStreamLocation place = failure.getLocation();
+    return place == null || place.getLineNr() < 1
+        ? cause + '.'
+        : cause + " at line " + place.getLineNr() + ", column " + place.getColumnNr() + '.';
+  }
+
+  /** Returns a parser at the first token of {@code in}. */
+  static JsonParser open(Reader in) {
     return open(MAPPER.reader(), in);
   }
 
   /** Opens a parser for a caller that finds duplicate fields itself, which is faster. */
-  static JsonParser openWithDuplicates(InputStream in) {
+  static JsonParser openWithDuplicates(Reader in) {
     return open(MAPPER.reader().without(StreamReadFeature.STRICT_DUPLICATE_DETECTION), in);
   }
 
-  private static JsonParser open(ObjectReader reader, InputStream in) {
+  private static JsonParser open(ObjectReader reader, Reader in) {
     JsonParser parser = reader.createParser(in);
     parser.nextToken();
     return parser;

@@ -1,18 +1,17 @@
 package io.varve.cli.release;
 
+import io.varve.cli.files.YamlText;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
 import io.varve.client.VarveValue;
-import java.io.ByteArrayInputStream;
+import io.varve.client.internal.TextReader;
+import java.io.StringReader;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
@@ -20,7 +19,6 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.reader.UnicodeReader;
 import picocli.CommandLine.Option;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
@@ -58,7 +56,8 @@ public enum DocumentSyntax {
      */
     public void check(String name, VarveValue value) {
       DocumentSyntax syntax = isOff ? null : of(name, value.declaredContentType().orElse(""));
-      String mistake = syntax == null ? null : syntax.mistakeIn(value.bytes());
+      String mistake =
+          syntax == null ? null : syntax.mistakeIn(TextReader.textOf(value.bytes(), name));
       if (mistake != null) {
         throw new CommandException(
             ExitCode.USAGE,
@@ -77,11 +76,11 @@ public enum DocumentSyntax {
   }
 
   /** Returns the first mistake with its line, or null. */
-  @Nullable String mistakeIn(byte[] document) {
+  @Nullable String mistakeIn(String document) {
     return this == JSON ? mistakeInJson(document) : mistakeInYaml(document);
   }
 
-  private static @Nullable String mistakeInJson(byte[] document) {
+  private static @Nullable String mistakeInJson(String document) {
     try {
       return JsonMapper.shared()
               .reader()
@@ -98,24 +97,17 @@ public enum DocumentSyntax {
   }
 
   /** Builds no objects, so tags of any application are accepted. */
-  private static @Nullable String mistakeInYaml(byte[] document) {
-    var options = new LoaderOptions();
-    options.setCodePointLimit(Integer.MAX_VALUE);
-    options.setMaxAliasesForCollections(Integer.MAX_VALUE);
-    options.setTagInspector(_ -> true);
+  private static @Nullable String mistakeInYaml(String document) {
     try {
-      for (Node root :
-          new Yaml(options).composeAll(new UnicodeReader(new ByteArrayInputStream(document)))) {
+      for (Node root : YamlText.parser().composeAll(new StringReader(YamlText.respell(document)))) {
         Optional<Node> twice = duplicateIn(root, new HashSet<>());
         if (twice.isPresent()) {
           return inLine(DUPLICATE, twice.get().getStartMark().getLine() + 1);
         }
       }
       return null;
-    } catch (MarkedYAMLException e) {
-      return inLine(MISTAKE, e.getProblemMark().getLine() + 1);
-    } catch (YAMLException _) {
-      return "invalid characters or too many levels";
+    } catch (YAMLException e) {
+      return YamlText.mistake(e);
     }
   }
 

@@ -3,6 +3,7 @@ package io.varve.cli.release;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.varve.cli.files.DraftFile;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.ExitCode;
 import io.varve.client.VarveEntry;
@@ -18,21 +19,25 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.io.file.PathUtils;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A directory that has a file for each key of a prefix. Hidden files, such as {@code .git}, are not
- * part of it, and links are refused.
+ * A directory that has a file for each key of a prefix. Hidden files, such as {@code .git}, and the
+ * leftovers of editors and systems are not part of it. Links are refused, except those of a volume
+ * that Kubernetes has mounted.
  *
  * <p>A byte that a file name cannot safely have is written as {@code %XX}. {@code %_} stands for no
- * byte: it names an empty segment, and tells the key {@code a} from the folder of {@code a/b}.
+ * byte: it names an empty segment, tells the key {@code a} from the folder of {@code a/b}, and the
+ * key {@code a~} from a leftover.
  */
 public record KeyDirectory(Path root, VarveKey prefix) {
   private static final String NOTHING = "%_";
@@ -40,6 +45,25 @@ public record KeyDirectory(Path root, VarveKey prefix) {
   private static final Pattern UNSAFE =
       Pattern.compile("(?<![^/])\\.|%(?=_|[0-9A-F]{2})|[\\x00-\\x1f\\x7f\\\\:*?\"<>|]");
   private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-\\x7f]");
+
+  private static final Pattern LEFTOVER =
+      Pattern.compile(
+          "(?is)(.*(~|\\.(bak|orig|rej|sw[op]|tmp)|:Zone\\.Identifier)|#.*#|~\\$.*|(eh)?thumbs\\.db"
+              + "|desktop\\.ini|Icon\r|__MACOSX|\\$RECYCLE\\.BIN|lost\\+found)(?<!%_)");
+
+  /** In a mounted ConfigMap or Secret, the link to the hidden directory with the current files. */
+  private static final String MOUNTED = "..data";
+
+  /**
+   * What a directory has.
+   *
+   * @param files the file of each key
+   * @param leftOut the names of the hidden files and the leftovers
+   * @param spared the keys that leftovers would name. A release leaves them as they are, because
+   *     such a file may be a real one
+   */
+  public record Listing(
+      SortedMap<VarveKey, Path> files, SortedSet<Path> leftOut, Set<VarveKey> spared) {}
 
   public KeyDirectory {
     if (!bytesAsText(prefix.bytes()).endsWith("/")) {
@@ -50,48 +74,85 @@ public record KeyDirectory(Path root, VarveKey prefix) {
     }
   }
 
-  /** Returns the file of each key. */
-  public SortedMap<VarveKey, Path> files() throws IOException {
+  /** Reads the names of all files. */
+  public Listing list() throws IOException {
     if (!Files.isDirectory(root)) {
       throw new CommandException(ExitCode.USAGE, root + " is not a directory.");
     }
-    SortedMap<VarveKey, Path> files = new TreeMap<>();
-    collect(root, files);
-    return files;
-  }
-
-  private void collect(Path directory, Map<VarveKey, Path> files) throws IOException {
-    for (Path path : visibleIn(directory)) {
-      if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-        collect(path, files);
-      } else if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
-        throw new CommandException(
-            ExitCode.USAGE,
-            path
-                + " is a link or a special file, which could lead out of the directory. Replace it"
-                + " with a file.");
-      } else if (files.putIfAbsent(keyOf(path), path) != null) {
-        throw new CommandException(
-            ExitCode.USAGE,
-            "%s and %s name the same key. Remove one of them."
-                .formatted(files.get(keyOf(path)), path));
+    var listing = new Listing(new TreeMap<>(), new TreeSet<>(), new HashSet<>());
+    Path version = mountedVersion();
+    for (Path path : childrenOf(root)) {
+      Path name = root.relativize(path);
+      if (version == null) {
+        collect(path, name, listing);
+      } else if (!name.toString().startsWith("..")) { // Kubernetes keeps such names for itself
+        boolean isMounted =
+            Files.isSymbolicLink(path)
+                && Files.readSymbolicLink(path).equals(Path.of(MOUNTED).resolve(name));
+        collect(isMounted ? version.resolve(name) : path, name, listing);
       }
     }
+    return listing;
   }
 
-  private static List<Path> visibleIn(Path directory) throws IOException {
-    try (Stream<Path> entries = Files.list(directory)) {
-      return entries.filter(path -> !String.valueOf(path.getFileName()).startsWith(".")).toList();
+  /**
+   * Returns the directory that has the files of a mounted volume, or null. The link is read once,
+   * so that an update of the volume cannot mix two versions.
+   */
+  private @Nullable Path mountedVersion() throws IOException {
+    Path link = root.resolve(MOUNTED);
+    String name = Files.isSymbolicLink(link) ? Files.readSymbolicLink(link).toString() : "";
+    Path version = root.resolve(name);
+    return name.matches("\\.\\.[\\w.]+") && Files.isDirectory(version, LinkOption.NOFOLLOW_LINKS)
+        ? version
+        : null;
+  }
+
+  private void collect(Path path, Path name, Listing listing) throws IOException {
+    if (isLeftOut(name)) {
+      listing.leftOut().add(name);
+      if (!isHidden(name)) {
+        listing.spared().add(keyOf(name));
+      }
+    } else if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+      for (Path child : childrenOf(path)) {
+        collect(child, name.resolve(path.relativize(child)), listing);
+      }
+    } else if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+      throw new CommandException(
+          ExitCode.USAGE,
+          path
+              + " is a link or a special file, which could lead out of the directory. Replace it"
+              + " with a file.");
+    } else if (listing.files().putIfAbsent(keyOf(name), path) != null) {
+      throw new CommandException(
+          ExitCode.USAGE,
+          "%s and %s name the same key. Remove one of them."
+              .formatted(listing.files().get(keyOf(name)), path));
     }
+  }
+
+  private static List<Path> childrenOf(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.toList();
+    }
+  }
+
+  private static boolean isHidden(Path path) {
+    return String.valueOf(path.getFileName()).startsWith(".");
+  }
+
+  private static boolean isLeftOut(Path path) {
+    return isHidden(path) || LEFTOVER.matcher(String.valueOf(path.getFileName())).matches();
   }
 
   private VarveKey keyOf(Path file) {
-    String name = root.relativize(file).toString().replace(File.separatorChar, '/');
+    String name = file.toString().replace(File.separatorChar, '/');
     if (name.indexOf('\uFFFD') >= 0) {
       throw new CommandException(
           ExitCode.USAGE,
           "The name of "
-              + file
+              + root.resolve(file)
               + " is not valid text in the character set of this shell. Set LC_ALL=C.UTF-8.");
     }
     String rest =
@@ -114,7 +175,7 @@ public record KeyDirectory(Path root, VarveKey prefix) {
    */
   public long write(Iterator<VarveEntry> entries, boolean replaces) throws IOException {
     Files.createDirectories(root);
-    Collection<Path> old = files().values();
+    Collection<Path> old = list().files().values();
     if (!old.isEmpty() && !replaces) {
       throw new CommandException(
           ExitCode.USAGE,
@@ -129,7 +190,7 @@ public record KeyDirectory(Path root, VarveKey prefix) {
         draft.add(entry);
         written.add(entry.key());
       }
-      SortedMap<VarveKey, Path> files = draft.files();
+      SortedMap<VarveKey, Path> files = draft.list().files();
       if (!files.keySet().equals(written)) {
         throw new CommandException(
             ExitCode.USAGE,
@@ -140,7 +201,7 @@ public record KeyDirectory(Path root, VarveKey prefix) {
             "The prefix has no keys, so the files were left alone. Check its spelling with varve"
                 + " ls.");
       }
-      deleteVisible(root);
+      clear(root, draft.root);
       for (Path file : files.values()) {
         Path target = root.resolve(draft.root.relativize(file));
         PathUtils.createParentDirectories(target);
@@ -152,13 +213,23 @@ public record KeyDirectory(Path root, VarveKey prefix) {
     }
   }
 
-  private static void deleteVisible(Path directory) throws IOException {
-    for (Path path : visibleIn(directory)) {
-      boolean isFolder = Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
-      if (isFolder) {
-        deleteVisible(path);
+  /**
+   * Makes way for the content of {@code draft}. Its files get the permissions of the files that
+   * they replace, and the folders that they need stay.
+   */
+  private static void clear(Path directory, Path draft) throws IOException {
+    for (Path path : childrenOf(directory)) {
+      if (isLeftOut(path)) {
+        continue;
       }
-      if (!isFolder || PathUtils.isEmptyDirectory(path)) {
+      Path successor = draft.resolve(directory.relativize(path));
+      if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+        clear(path, successor);
+        if (!Files.isDirectory(successor) && PathUtils.isEmptyDirectory(path)) {
+          Files.delete(path);
+        }
+      } else {
+        DraftFile.copyMode(path, successor);
         Files.delete(path);
       }
     }
@@ -173,7 +244,12 @@ public record KeyDirectory(Path root, VarveKey prefix) {
       if (Files.isRegularFile(path)) {
         Files.move(path, Path.of(path + NOTHING));
       }
-      path = Files.createDirectories(path).resolve(segment.isEmpty() ? NOTHING : segment);
+      path =
+          Files.createDirectories(path)
+              .resolve(
+                  segment.isEmpty() || LEFTOVER.matcher(segment).matches()
+                      ? segment + NOTHING
+                      : segment);
     }
     Files.write(path, entry.value().bytes(), StandardOpenOption.CREATE_NEW);
   }
