@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes entries as CSV (RFC 4180). An export has a header, a row for each entry, and
- * finally the end mark, which is an empty line, so that other programs read only the entries. The
- * end mark of 0.5.0 is a row without a key, which counts the entries.
+ * finally the end mark, which is an empty line, so that other programs read only the entries. A row
+ * without a key that counts the entries, as earlier exports have it, is an end mark too.
  */
 final class CsvEntries implements EntrySource {
   static final String HEADER = "key,value,contentType,expiresAt\n";

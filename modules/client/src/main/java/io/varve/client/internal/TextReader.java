@@ -91,7 +91,7 @@ public final class TextReader extends Reader {
   }
 
   private void check(char next, char previous) {
-    // Later lines may have zeros, as the values in a CSV export of 0.5.0 do.
+    // Later lines may have zeros, as a value in a CSV file can.
     if ((next == INVALID && !Character.isHighSurrogate(previous)) || (next == 0 && line == 1)) {
       throw new NotTextException(name, line);
     } else if (next == '\r' || (next == '\n' && previous != '\r')) {
