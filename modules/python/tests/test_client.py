@@ -199,6 +199,16 @@ class AsyncioTest(unittest.IsolatedAsyncioTestCase):
             self.assertTrue(late.recv(8).startswith(b"HTTP"))
         self.assertEqual((await self.client.get(self.key)).text, "last")
 
+    async def test_write_whose_cancellation_is_not_awaited_is_fenced_too(self):
+        await self.client.put(self.key, "first")
+        writing = asyncio.create_task(self.client.put(self.key, "late", message="hold"))
+        await self.held.get()
+        self.relayed.clear()
+        writing.cancel()
+        await self.client.put(self.key, "last")
+        self.assertTrue(writing.cancelled())
+        self.assertTrue(self.relayed[0].startswith(b"POST /v1/txn"))
+
     async def test_fence_has_the_token_of_its_write(self):
         token = "old"
         async with varve.asyncio.Client(self.url, token=lambda: token) as client:

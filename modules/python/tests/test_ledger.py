@@ -105,6 +105,10 @@ class LedgerTest(unittest.TestCase):
             lambda: list(client.scan(limit=-1)),
             lambda: client.worker("q", never_awaited),
             lambda: client.worker("q", lazy),
+            lambda: client.worker("q", lambda job: None),
+            lambda: client.commit(when=[varve.Unchanged(None)]),
+            lambda: client.get("k" * 70_000),
+            lambda: varve.Client([]),
             lambda: client.configuration("p/", lazy),
             lambda: client.lock("l", timeout=float("nan")),
             lambda: varve.Client(tls="ca.pem"),
@@ -161,7 +165,7 @@ class LedgerTest(unittest.TestCase):
     def test_closed_watch_says_so(self):
         with self.client.watch(self.key) as commits:
             pass
-        self.assertRaisesRegex(RuntimeError, "closed", next, commits)
+        self.assertRaisesRegex(RuntimeError, "closed", list, commits)
 
 
 class AsyncioTest(unittest.IsolatedAsyncioTestCase):
@@ -196,6 +200,21 @@ class AsyncioTest(unittest.IsolatedAsyncioTestCase):
                 for task in asyncio.all_tasks() - before:
                     task.cancel()
                 await asyncio.wait_for(worker.wait(), PATIENCE)
+
+    async def test_block_of_a_watch_ends_while_another_task_reads(self):
+        async def read():
+            return [commit async for commit in commits]
+
+        async with self.client.watch(self.key) as commits:
+            reader = asyncio.create_task(read())
+            await self.client.get(self.key)
+        self.assertEqual(await asyncio.wait_for(reader, PATIENCE), [])
+
+    async def test_lock_of_a_closed_client_is_lost(self):
+        with self.assertRaises(varve.LeaseLostError), self.assertLogs("varve"):
+            async with self.client.lock(self.key) as lock:
+                await self.client.aclose()
+                self.assertFalse(lock.is_held)
 
     async def test_load_takes_an_async_source(self):
         async def writes():

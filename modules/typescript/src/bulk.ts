@@ -4,7 +4,7 @@ import { BulkLoadError, UnknownOutcomeError, VarveError } from './errors.ts';
 import { type Json, typeName } from './json.ts';
 import { post, withMessage } from './messages.ts';
 import { type Loaded, operationJson, type Write } from './model.ts';
-import { sleep } from './timers.ts';
+import { abortable, sleep } from './timers.ts';
 import type { Transport } from './transport.ts';
 
 /** By default, nginx refuses a larger request. */
@@ -47,9 +47,9 @@ export async function load(
 
   /** Returns a commit to wait for, if the write begins a new request. */
   function add(write: Write): Promise<void> | undefined {
-    const operation = operationJson(write);
     if (!('put' in write || 'delete' in write))
       throw new TypeError('A load takes only put and delete.');
+    const operation = operationJson(write);
     const { key, value = '' } = operation.put ?? operation.delete;
     const itsBytes =
       BYTES_PER_OPERATION + (key.base64 ?? key).length + (value.base64 ?? value).length;
@@ -62,7 +62,13 @@ export async function load(
 
   try {
     if (Symbol.asyncIterator in writes) {
-      for await (const write of writes) await add(write);
+      const addAll = async () => {
+        for await (const write of writes) {
+          signal?.throwIfAborted();
+          await add(write);
+        }
+      };
+      await abortable(addAll(), signal); // the source may wait for ever
     } else {
       for (const write of writes) {
         const committed = add(write);

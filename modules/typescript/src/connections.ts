@@ -145,7 +145,11 @@ export class Connections {
       const code = String((cause as Json)?.cause?.code);
       const name = UNTRUSTED.test(code) ? 'TLS_FAILED' : 'NO_RESPONSE';
       const mayHaveRun = name === 'NO_RESPONSE' && !NOT_CONNECTED.test(code);
-      throw unavailable(name, `${url} has not responded.`, mayHaveRun, cause);
+      const problem =
+        name === 'TLS_FAILED'
+          ? `has a certificate that is not trusted (${code})`
+          : 'has not responded';
+      throw unavailable(name, `${url} ${problem}.`, mayHaveRun, cause);
     } finally {
       clearTimeout(timer);
       request.signal?.removeEventListener('abort', abort);

@@ -275,6 +275,8 @@ export function conditionJson(condition: Condition): Json {
     return { fence: fenceJson(condition) };
   }
   checkOptions(condition, 'unchanged');
+  if (!condition.unchanged)
+    throw new TypeError('unchanged needs an entry. For a key that has none, use absent.');
   const { key, revision } = condition.unchanged;
   checkValue('after', revision);
   return { key: keyJson(key), revision: { eq: revision } };

@@ -10,7 +10,7 @@ import {
 } from './errors.ts';
 import { duration, type Json } from './json.ts';
 import { post, type Reply, type Request } from './messages.ts';
-import { Backoff } from './timers.ts';
+import { abortable, Backoff, MAX_TIMER_MS } from './timers.ts';
 
 /** An aborted call leaves a node that has answered no call for this long. */
 const SILENT_MS = 1000;
@@ -89,7 +89,7 @@ export class Transport {
 
   constructor(settings: Settings) {
     this.settings = settings;
-    const authorize = () => (settings.token ? bearer(settings.token) : '');
+    const authorize = () => (settings.token ? bearer(settings) : '');
     this.#connections = new Connections(settings.urls, settings.fetch, authorize);
   }
 
@@ -123,7 +123,7 @@ export class Transport {
   /** Sends a request once, and returns a successful reply. */
   async attempt(request: Request, given?: string): Promise<Reply> {
     const { token } = this.settings;
-    const authorization = given ?? (token ? await bearer(token) : '');
+    const authorization = given ?? (token ? await bearer(this.settings, request.signal) : '');
     this.#closing.signal.throwIfAborted();
     request.signal?.throwIfAborted();
     const node = this.#node;
@@ -189,7 +189,7 @@ export class Transport {
       const started = performance.now();
       try {
         const { token } = this.settings;
-        const authorization = token ? await bearer(token) : '';
+        const authorization = token ? await bearer(this.settings, request.signal) : '';
         call.authorization ??= authorization;
         request.headers['Varve-Call-Id'] = call.id;
         return (await this.attempt(request, authorization)).json();
@@ -276,21 +276,21 @@ export function isRefusal(error: unknown): boolean {
   );
 }
 
-/** Waits for work that other calls share, and that therefore goes on after an abort. */
-function abortable(shared: Promise<void>, signal?: AbortSignal): Promise<void> {
-  if (!signal) return shared;
-  return new Promise((resolve, reject) => {
-    const abort = () => reject(signal.reason);
-    signal.addEventListener('abort', abort);
-    shared.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
-  });
-}
-
-async function bearer(source: () => string | Promise<string>): Promise<string> {
+async function bearer(
+  { token: source, timeoutMs }: Settings,
+  signal?: AbortSignal,
+): Promise<string> {
   let token: string;
   try {
-    token = (await source()).trim();
+    let given = source?.() ?? '';
+    if (typeof given !== 'string') {
+      const late = new AbortController();
+      using _ = setTimeout(() => late.abort(), Math.min(timeoutMs, MAX_TIMER_MS));
+      given = await abortable(abortable(given, late.signal), signal);
+    }
+    token = given.trim();
   } catch (cause) {
+    signal?.throwIfAborted();
     throw unavailable('NO_TOKEN', 'Cannot get the token.', false, cause);
   }
   // The error of fetch would quote the token.

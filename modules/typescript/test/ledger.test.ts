@@ -223,6 +223,25 @@ test('a failed load tells how much is committed', async () => {
   }
 });
 
+test('neither a token nor a source that never comes keeps a call waiting', {
+  timeout: 60_000,
+}, async () => {
+  using tokenless = new Client({
+    token: () => new Promise(() => {}),
+    timeoutMs: 50,
+    retryForMs: 0,
+  });
+  using client = new Client();
+  const stop = new AbortController();
+  async function* stuck() {
+    yield { put: newKey(), value: '' };
+    await new Promise(() => stop.abort());
+  }
+
+  await assert.rejects(tokenless.get('k'), { code: 'NO_TOKEN' });
+  await assert.rejects(client.bulkLoad(stuck(), { signal: stop.signal }), { name: 'AbortError' });
+});
+
 test('a worker outlives a failing warn, and tells what its handler has thrown', async () => {
   using client = new Client({ warn: () => assert.fail() });
   const [queue, stop] = [newKey(), new AbortController()];

@@ -11,13 +11,21 @@ _NEVER_RUNS = (
 )
 
 
-def require_function(function: object, name: str, *, may_be_async: bool = False) -> None:
+def require_function(
+    function: object, name: str, arguments: int, *, may_be_async: bool = False
+) -> None:
     """Refuses a function whose call would not run its code."""
     if not callable(function):
         raise TypeError(f"{name} must be a function, not {type(function).__name__}.")
     is_lazy = inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function)
     if is_lazy or (not may_be_async and inspect.iscoroutinefunction(function)):
         raise TypeError(_NEVER_RUNS.format(name))
+    try:
+        inspect.signature(function, follow_wrapped=False).bind(*range(arguments))
+    except ValueError:
+        pass  # a built-in function may have no signature
+    except TypeError:
+        raise TypeError(f"{name} must take {arguments} arguments.") from None
 
 
 def finished(result: T) -> T:

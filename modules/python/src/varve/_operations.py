@@ -157,6 +157,8 @@ def condition_json(condition: Condition) -> Json:
         case Exists(key) | Absent(key):
             return {"key": to_json(key), "exists": isinstance(condition, Exists)}
         case Unchanged(entry):
+            if not isinstance(entry, Entry):
+                raise TypeError("Unchanged needs an entry. For a key that has none, use Absent.")
             return {"key": to_json(entry.key), "revision": {"eq": entry.revision}}
         case Fence(lock, token):
             return {"fence": {"lock": lock, "token": token}}

@@ -60,6 +60,25 @@ async def shielded(cleanup: Callable[[], Awaitable[None]]) -> None:
     await Task(cleanup).join()
 
 
+async def detached(work: Callable[[], Awaitable[T]]) -> T:
+    """Ends at once when it is canceled. httpx would take its time, or lose the cancellation."""
+
+    async def run() -> tuple[T] | Exception:
+        try:
+            return (await work(),)
+        except Exception as error:
+            return error
+
+    task = asyncio.ensure_future(run())
+    try:
+        outcome = await asyncio.shield(task)
+    finally:
+        task.cancel()
+    if isinstance(outcome, Exception):
+        raise outcome
+    return outcome[0]
+
+
 async def failure_of(work: Callable[[], Awaitable[object]]) -> BaseException | None:
     """Runs the application's code in a task of its own, which that code may cancel or exit."""
     failure: BaseException | None = None

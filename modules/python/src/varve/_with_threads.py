@@ -4,8 +4,11 @@ import logging
 import threading
 import time
 from collections.abc import Callable
+from typing import TypeVar
 
 from ._callbacks import finished
+
+T = TypeVar("T")
 
 IS_ASYNC = False
 Mutex = threading.Lock
@@ -50,6 +53,10 @@ def is_running(_: object) -> bool:
 
 def shielded(cleanup: Callable[[], None]) -> None:
     cleanup()
+
+
+def detached(work: Callable[[], T]) -> T:
+    return work()
 
 
 def failure_of(work: Callable[[], object]) -> BaseException | None:

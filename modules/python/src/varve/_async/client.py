@@ -97,14 +97,15 @@ class Client:
         retry_for: Duration = 30,
         json_default: Callable[[Any], object] | None = None,
     ) -> None:
-        url = url or os.getenv("VARVE_URL") or "http://localhost:8080"
+        if url is None or url == "":
+            url = os.getenv("VARVE_URL") or "http://localhost:8080"
         urls = [each.strip() for each in (url.split(",") if isinstance(url, str) else url)]
-        if not all(map(_is_address, urls)):
+        if not urls or not all(map(_is_address, urls)):
             raise ValueError("Each URL needs a scheme and a host, such as http://localhost:8080.")
         if not isinstance(tls, ssl.SSLContext | None):
             raise TypeError(f"tls must be an ssl.SSLContext, not {type(tls).__name__}.")
         if json_default is not None:
-            require_function(json_default, "json_default")
+            require_function(json_default, "json_default", 1)
         if tls is None and (authority := os.getenv("VARVE_CACERT")):
             tls = ssl.create_default_context(cafile=authority)
         tls = tls or httpx.create_ssl_context()
@@ -335,7 +336,7 @@ class Client:
         the last good configuration stays, and the writer is told; at the start, the error is
         raised. A prefix without keys is rejected unless it is `optional`.
         """
-        require_function(parse, "parse")
+        require_function(parse, "parse", 1)
         return Configuration(self._transport, prefix, parse, optional)
 
     def lock(
@@ -353,7 +354,7 @@ class Client:
         `lease` is the time for which a crashed holder keeps others waiting.
         """
         if on_lost is not None:
-            require_function(on_lost, "on_lost")
+            require_function(on_lost, "on_lost", 0)
         lease, timeout = leases.checked_lease(lease), model.seconds(timeout, "timeout")
         return leases.hold(self._transport, name, lease, timeout, on_lost)
 
@@ -376,7 +377,7 @@ class Client:
         `handler` raises an error, the job returns after a growing delay. After `max_attempts`,
         or after a `RejectedError`, the job is a dead letter.
         """
-        require_function(handler, "handler", may_be_async=IS_ASYNC)
+        require_function(handler, "handler", 2, may_be_async=IS_ASYNC)
         concurrency = model.integer(concurrency, "concurrency", 1)
         max_attempts = model.integer(max_attempts, "max_attempts", 1)
         lease = leases.checked_lease(lease)
@@ -414,5 +415,5 @@ def _token_source(token: str | Path | Callable[[], str] | None) -> Callable[[], 
     if isinstance(token, Path):
         return lambda: token.read_text("utf-8-sig")
     if token is not None:
-        require_function(token, "token")
+        require_function(token, "token", 0)
     return token

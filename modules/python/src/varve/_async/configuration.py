@@ -12,7 +12,7 @@ from .._callbacks import finished, message_of
 from .._errors import HistoryGoneError, RejectedError
 from .._messages import get, post
 from .._model import Bounds, Entry, Json, entry_of
-from .._with_asyncio import Event, Mutex, Task, shielded
+from .._with_asyncio import IS_ASYNC, Event, Mutex, Task, shielded
 from .transaction import log
 from .transport import Backoff, Transport
 from .watch import Watch
@@ -105,9 +105,9 @@ class Configuration(Generic[T]):
                 raise RejectedError("The prefix has no keys.")
             self._current = finished(self._parse(entries))
             self._status = {"state": "APPLIED", "revision": revision, "appliedRevision": revision}
-        except KeyboardInterrupt:
-            raise
         except BaseException as error:  # also the sys.exit of a parser
+            if IS_ASYNC and isinstance(error, KeyboardInterrupt):
+                raise  # the event loop runs in the thread that gets the signals
             # The message of any other error may quote a value.
             is_safe = isinstance(error, RejectedError)
             kind = type(error).__name__
@@ -130,7 +130,7 @@ class Configuration(Generic[T]):
                     await self._report()
                 backoff = Backoff()
             except Exception as error:
-                if not self._is_closed:
+                if not self._is_closed and not self._transport.is_closed:
                     log.warning("Cannot follow %s; trying again. %s", self._prefix, error)
                 await self._stopped.wait_for(backoff.next(error) or 0)
 

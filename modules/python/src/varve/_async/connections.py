@@ -15,7 +15,7 @@ from .._frames import Session, call_of
 from .._messages import Request, Response
 from .._model import Json
 from .._socket_with_asyncio import Socket
-from .._with_asyncio import Event, Task
+from .._with_asyncio import Event, Task, detached
 from .detector import Detector, Exchange
 
 # A short program pays for no WebSocket, and neither does a token that changes with each call.
@@ -26,6 +26,7 @@ _FIRST_PAUSE_SECONDS, _LONGEST_PAUSE_SECONDS = 0.1, 60
 
 _OPENING_WAIT_SECONDS = 1
 _CONNECT_SECONDS = 3
+_MAX_TARGET_CHARS = 60_000  # httpx takes little more
 
 
 class Connections:
@@ -76,7 +77,9 @@ class Connections:
             raise response
         if response is None:
             with self.waiting(url):
-                response = await self._send_http(url, request, authorization, timeout)
+                response = await detached(
+                    lambda: self._send_http(url, request, authorization, timeout)
+                )
         return _successful(response)
 
     def _socket_for(self, url: str, authorization: str) -> Socket | None:
@@ -125,9 +128,11 @@ class Connections:
     ) -> Response:
         if self._http.is_closed:
             raise VarveError("CLOSED", "The client is closed.")
+        if len(target := request.target) > _MAX_TARGET_CHARS:
+            raise ValueError("A key or a prefix is far too long.")
         built = self._http.build_request(
             request.method,
-            url + request.target,
+            url + target,
             content=request.body,
             headers=request.headers | ({"Authorization": authorization} if authorization else {}),
             timeout=httpx.Timeout(timeout, connect=min(timeout, _CONNECT_SECONDS)),

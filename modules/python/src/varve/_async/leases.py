@@ -126,6 +126,7 @@ class Lease:
 
     @property
     def is_held(self) -> bool:
+        self._is_lost |= self._transport.is_closed
         self._is_lost |= time.monotonic() >= self._start + _TRUSTED_PART * self._seconds
         return self.is_of_this_process and not (self._is_lost or self._ended.is_set())
 

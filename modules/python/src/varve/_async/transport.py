@@ -23,7 +23,7 @@ from .._errors import (
 from .._json import JsonDefault
 from .._messages import Request, Response, post
 from .._model import Json, duration
-from .._with_asyncio import Mutex, current_loop, is_running, sleep
+from .._with_asyncio import IS_ASYNC, Mutex, current_loop, is_running, sleep
 from .connections import Connections
 
 T = TypeVar("T")
@@ -126,6 +126,7 @@ class Transport:
         """Forgets the state that a forked process must not share with its parent."""
         self._client_id = _ClientId("", 0)
         self._given_up: list[_Call] = []
+        self._writes = 0
         self._loop: Any = None
         self._connect_anew()
 
@@ -201,7 +202,10 @@ class Transport:
         except KeyboardInterrupt:
             raise
         except BaseException as cause:
-            raise unavailable("NO_TOKEN", "Cannot get the token.", may_have_run=False) from cause
+            # The message of any other error may quote a secret.
+            reason = cause if isinstance(cause, FileNotFoundError) else type(cause).__name__
+            detail = f"Cannot get the token ({reason})."
+            raise unavailable("NO_TOKEN", detail, may_have_run=False) from cause
         if not isinstance(token, str) or not _TOKEN.fullmatch(token):
             raise unavailable("NO_TOKEN", "The token is empty or malformed.", may_have_run=False)
         return "Bearer " + token
@@ -238,6 +242,15 @@ class Transport:
 
     async def write(self, request: Request) -> Json:
         """Sends a write with a call id, so that the server applies the write once."""
+        if IS_ASYNC and self._writes:
+            await sleep(0)  # lets a write that was just canceled give itself up
+        self._writes += 1
+        try:
+            return await self._write(request)
+        finally:
+            self._writes -= 1
+
+    async def _write(self, request: Request) -> Json:
         call: _Call | None = None
 
         async def attempt() -> Json:

@@ -30,7 +30,7 @@ class Watch:
         self._has_snapshot = snapshot
         self._response: Response | None = None
         self._commits = self._follow()
-        self._is_closed = False
+        self._is_closed = self._is_read = False
 
     async def __aenter__(self) -> Self:
         if self._response:
@@ -41,20 +41,26 @@ class Watch:
 
     async def __aexit__(self, *_: object) -> None:
         self._is_closed = True
-        await self._commits.aclose()
-        await self._disconnect()
+        if not self._is_read:  # or else the reader ends at the next line, and disconnects
+            await self._commits.aclose()
+            await self._disconnect()
 
     def __aiter__(self) -> Self:
+        if self._is_closed:
+            raise RuntimeError("The watch is closed. Iterate inside its with block.")
         return self
 
     async def __anext__(self) -> Commit:
-        if self._is_closed:
-            raise RuntimeError("The watch is closed. Iterate inside its with block.")
+        if self._is_read:
+            raise RuntimeError("Another thread or task is reading this watch.")
+        self._is_read = True
         try:
             return await anext(self._commits)
         except BaseException:  # a timeout or an interrupt ends the generator, but not the watch
             self._commits = self._follow()
             raise
+        finally:
+            self._is_read = False
 
     async def _connect(self) -> Response:
         query = self._bounds.query() | {"progress": duration(_PROGRESS_SECONDS)}
