@@ -138,8 +138,7 @@ final class CommandContext implements AutoCloseable {
     if (connection == null) {
       var tls = new TlsFiles(authorities, certificate, privateKey);
       connection =
-          ConnectionSettings.of(
-              url, tokenFile, tls, profile, shell.environment(), Cli.utcClock());
+          ConnectionSettings.of(url, tokenFile, tls, profile, shell.environment(), Cli.utcClock());
     }
     return connection;
   }

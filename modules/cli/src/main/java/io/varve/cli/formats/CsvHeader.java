@@ -2,6 +2,7 @@ package io.varve.cli.formats;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -27,6 +28,7 @@ record CsvHeader(List<String> columns, char separator, boolean isPadded, int lin
 
   /** Reads up to the end of the header, which a title may precede. */
   static CsvHeader find(BufferedReader in) throws IOException {
+    List<String> above = new ArrayList<>();
     for (int line = 1; line <= MAX_LINE; line++) {
       String text = in.readLine();
       if (text == null) {
@@ -39,14 +41,30 @@ record CsvHeader(List<String> columns, char separator, boolean isPadded, int lin
                 .toList();
         if (names.contains(KEY) && names.contains(VALUE)) {
           requireKnown(names, line);
+          requireTitles(above, names, separator);
           return new CsvHeader(names, separator, text.contains(separator + " "), line);
         }
       }
+      above.add(text);
     }
     throw new IllegalArgumentException(
         "The input has no header. Its first line"
             + RULE
             + " Separate them with commas, semicolons or tabs.");
+  }
+
+  /** A sheet that was sorted together with its header has entries above it. */
+  private static void requireTitles(List<String> lines, List<String> names, char separator) {
+    for (int i = 0; i < lines.size(); i++) {
+      String[] cells = lines.get(i).split(String.valueOf(separator), -1);
+      if (cells.length >= names.size()
+          && !cells[names.indexOf(KEY)].isBlank()
+          && !cells[names.indexOf(VALUE)].isBlank()) {
+        throw new IllegalArgumentException(
+            "Line %s lies above the header, but looks like an entry. Move or remove it."
+                .formatted(i + 1));
+      }
+    }
   }
 
   /** Makes {@code "Content type"} equal to {@code contentType}. */
@@ -69,8 +87,19 @@ record CsvHeader(List<String> columns, char separator, boolean isPadded, int lin
   void requireFit(List<String> row, long at) {
     if (row.size() != columns.size()) {
       throw new IllegalArgumentException(
-          "The row at line %s has %s cells, but the header has %s. Put a cell with the separator into quotes."
-              .formatted(at, row.size(), columns.size()));
+          "The row at line %s has %s cells, but the header has %s.%s"
+              .formatted(
+                  at,
+                  row.size(),
+                  columns.size(),
+                  row.size() < columns.size()
+                      ? ""
+                      : " Put a cell with the separator into quotes."));
+    }
+    if (cell(row, KEY).equalsIgnoreCase(KEY)
+        && row.stream().map(CsvHeader::normalized).toList().equals(columns)) {
+      throw new IllegalArgumentException(
+          "The row at line %s repeats the header. Remove it.".formatted(at));
     }
     for (int i = 0; i < row.size(); i++) {
       if (columns.get(i).isEmpty() && !row.get(i).isEmpty()) {

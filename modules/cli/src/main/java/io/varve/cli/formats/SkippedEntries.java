@@ -7,6 +7,7 @@ import io.varve.client.VarveValue;
 import java.io.PrintStream;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class SkippedEntries {
   /** The number of entries that have the same problem, and the key of the first such entry. */
   private record Finding(long entries, String first) {}
+
+  private static final int SHOWN_BYTES = 200;
 
   private final long maxKeyBytes;
   private final long maxValueBytes;
@@ -38,7 +41,8 @@ public final class SkippedEntries {
   void changed(String how, byte[] key) {
     findings.merge(
         how,
-        new Finding(1, KeyEscaping.writeLine(key)),
+        new Finding(
+            1, KeyEscaping.writeLine(Arrays.copyOf(key, Math.min(key.length, SHOWN_BYTES)))),
         (before, _) -> new Finding(before.entries + 1, before.first));
   }
 

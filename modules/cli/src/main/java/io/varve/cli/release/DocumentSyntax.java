@@ -6,6 +6,8 @@ import io.varve.cli.output.ExitCode;
 import io.varve.client.VarveValue;
 import io.varve.client.internal.TextReader;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +37,11 @@ public enum DocumentSyntax {
   private static final String DUPLICATE = "a duplicate key";
   private static final String MISTAKE = "a syntax error";
 
+  /** The content types of UTF-8 text. */
+  private static final Pattern TEXT = Pattern.compile("(?i)text/(?!.*charset=(?!\"?utf-8)).*");
+
+  private static final byte[] BYTE_ORDER_MARK = "\uFEFF".getBytes(StandardCharsets.UTF_8);
+
   private final Pattern name;
   private final Pattern type;
 
@@ -47,17 +54,30 @@ public enum DocumentSyntax {
   public static final class CheckOption {
     @Option(
         names = "--no-validate",
-        description = "Write JSON and YAML even if they are malformed.")
+        description = "Write text, JSON and YAML as they are, even if they are malformed.")
     private boolean isOff;
 
+    /** Returns the content of a file without the byte-order mark that its editor has added. */
+    byte[] withoutMark(byte[] file) {
+      int mark = BYTE_ORDER_MARK.length;
+      return !isOff && Arrays.equals(file, 0, Math.min(mark, file.length), BYTE_ORDER_MARK, 0, mark)
+          ? Arrays.copyOfRange(file, mark, file.length)
+          : file;
+    }
+
     /**
-     * Ends the command if the content type or the name says that a value is a document, and the
-     * value is malformed.
+     * Ends the command if the content type or the name says that a value is text or a document, and
+     * the value is malformed.
      */
     public void check(String name, VarveValue value) {
-      DocumentSyntax syntax = isOff ? null : of(name, value.declaredContentType().orElse(""));
-      String mistake =
-          syntax == null ? null : syntax.mistakeIn(TextReader.textOf(value.bytes(), name));
+      String type = value.declaredContentType().orElse("");
+      DocumentSyntax syntax = of(name, type);
+      if (isOff
+          || (syntax == null && !TEXT.matcher(type).matches() && !name.endsWith(".properties"))) {
+        return;
+      }
+      String text = TextReader.textOf(value.bytes(), name);
+      String mistake = syntax == null ? null : syntax.mistakeIn(text);
       if (mistake != null) {
         throw new CommandException(
             ExitCode.USAGE,

@@ -48,8 +48,8 @@ public record KeyDirectory(Path root, VarveKey prefix) {
 
   private static final Pattern LEFTOVER =
       Pattern.compile(
-          "(?is)(.*(~|\\.(bak|orig|rej|sw[op]|tmp)|:Zone\\.Identifier)|#.*#|~\\$.*|(eh)?thumbs\\.db"
-              + "|desktop\\.ini|Icon\r|__MACOSX|\\$RECYCLE\\.BIN|lost\\+found)(?<!%_)");
+          "(?is)(.*(~|\\.(bak|orig|rej|sw[op]|tmp|save|dpkg-\\w+|rpm(new|save))|:Zone\\.Identifier)|#.*#|~\\$.*|(eh)?thumbs\\.db|desktop\\.ini|Icon\r"
+              + "|__MACOSX|\\$RECYCLE\\.BIN|lost\\+found)(?<!%_)");
 
   /** In a mounted ConfigMap or Secret, the link to the hidden directory with the current files. */
   private static final String MOUNTED = "..data";

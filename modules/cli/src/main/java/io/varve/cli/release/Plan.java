@@ -78,8 +78,10 @@ public record Plan(long revision, List<KeyDifference> differences) {
             "Nothing was written: %s exceeds the limit of %s bytes for a value, or of %s bytes for a key."
                 .formatted(file.getValue(), limits.valueBytes(), limits.keyBytes()));
       }
-      byte[] bytes = Files.readAllBytes(file.getValue());
-      if (before == null || !Arrays.equals(before.value().bytes(), bytes)) {
+      byte[] saved = Files.readAllBytes(file.getValue());
+      byte[] bytes = syntax.withoutMark(saved);
+      byte[] old = before == null ? null : before.value().bytes();
+      if (!Arrays.equals(old, saved) && !Arrays.equals(old, bytes)) {
         VarveValue value = valueOf(bytes, key, before);
         syntax.check(file.getValue().toString(), value);
         all.put(key, new KeyDifference(key, before, new VarveEntry(key, value, 0, "")));

@@ -62,6 +62,8 @@ final class CsvEntriesTest {
       value = {
         "'secret,1\n' | has no header",
         "'Title\nkey,value,secret\n' | Column 3 is unknown or repeated. Line 2 ",
+        "'secret,1\nkey,value\nb,2\n' | Line 1 lies above the header",
+        "'key,value\nsecret,1\nKey,Value\n' | line 3 repeats the header",
         "'key,value,Key\n' | Column 3 is unknown or repeated",
         "'Title\nkey,value\nsecret,1,5\n' | line 3 has 3 cells",
         "'key,value,\na,1,secret\n' | line 2 has text in column 3",
