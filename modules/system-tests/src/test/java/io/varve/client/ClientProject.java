@@ -45,7 +45,9 @@ public enum ClientProject {
    */
   public ClientProject installed() throws IOException {
     Files.createDirectories(directory());
-    boolean hasInterpreter = shell(probe, Map.of()).start().onExit().join().exitValue() == 0;
+    // Not in the project, which another test may be making anew.
+    boolean hasInterpreter =
+        shell(probe, Map.of()).directory(null).start().onExit().join().exitValue() == 0;
     if ("true".equals(System.getenv("CI"))) {
       assertThat(hasInterpreter).as(probe).isTrue();
     }
