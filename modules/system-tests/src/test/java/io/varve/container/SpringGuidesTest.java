@@ -17,7 +17,11 @@ import org.junit.jupiter.api.Test;
 @Tag("smoke")
 final class SpringGuidesTest {
   private static final List<String> GUIDES =
-      List.of("docs/use/spring.md", "docs/use/spring-configuration.md", "docs/use/modeling.md");
+      List.of(
+          "docs/use/spring.md",
+          "docs/use/spring-configuration.md",
+          "docs/use/modeling.md",
+          "samples/accounts/README.md");
   private static final List<String> SOURCES =
       List.of("samples/accounts", "modules/spring-boot-starter/src/test");
 
