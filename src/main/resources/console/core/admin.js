@@ -1,8 +1,8 @@
 // @ts-check
-/* Lists and creates checkpoints and holds. Their calls take no idempotency key, so a list settles a lost response. */
+/* Lists and creates checkpoints and holds. */
 
 import {call} from './api.js';
-import {postOnce} from './intention.js';
+import {commit, newKey, postOnce} from './intention.js';
 
 /** @typedef {{id: string} & Record<string, any>} Item */
 
@@ -12,17 +12,13 @@ import {postOnce} from './intention.js';
  */
 export const list = async kind => (await call('GET', `/v1/admin/${kind}`))[kind];
 
-/**
- * @param {string} kind
- * @param {object | undefined} json
- * @param {(item: Item) => boolean} mayBeOwn whether a new item can be the effect of this request
- * @returns {Promise<Item>}
- */
-export async function create(kind, json, mayBeOwn) {
-  const known = new Set((await list(kind)).map(({id}) => id));
-  const findEffect = async () => (await list(kind)).find(item => !known.has(item.id) && mayBeOwn(item));
-  return postOnce(`/v1/admin/${kind}`, json, findEffect);
+/** A node forgets the keys of checkpoints when it restarts, so the list settles a lost response. */
+export async function createCheckpoint() {
+  const known = new Set((await list('checkpoints')).map(({id}) => id));
+  const findEffect = async () =>
+    (await list('checkpoints')).find(({id, origin}) => !known.has(id) && origin === 'MANUAL');
+  return postOnce('/v1/admin/checkpoints', {headers: {'Idempotency-Key': newKey()}}, findEffect);
 }
 
 /** @param {{label: string, ttl: string, revision?: number}} hold */
-export const createHold = hold => create('holds', hold, ({label}) => label === hold.label);
+export const createHold = hold => commit('POST', '/v1/admin/holds', {json: hold});

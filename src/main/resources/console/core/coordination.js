@@ -30,7 +30,7 @@ export const requeue = async (queue, id) => (await change('requeue', queue, id))
 /** Makes all dead letters jobs again, and returns their number unless the response was lost. */
 export async function requeueAll(queue) {
   const findEffect = async () => (await readDeadLetters(queue)).letters.length ? undefined : {};
-  return (await postOnce('/v1/queues/requeue-all', {queue: toText(queue)}, findEffect)).requeued;
+  return (await postOnce('/v1/queues/requeue-all', {json: {queue: toText(queue)}}, findEffect)).requeued;
 }
 
 /** Deletes a dead letter. Returns false if it is none any more. */

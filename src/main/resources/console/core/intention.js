@@ -20,6 +20,9 @@ const UNKNOWN = 'The outcome is unknown, because the server has not confirmed th
 /** The idempotency keys of the requests whose outcomes are unknown. @type {Map<string, string>} */
 const unresolved = new Map();
 
+/** Returns an idempotency key. `randomUUID` would need HTTPS. */
+export const newKey = () => crypto.getRandomValues(new Uint32Array(4)).join('-');
+
 /** @typedef {{headers?: Record<string, string>} & Record<string, unknown>} Options */
 
 /**
@@ -31,7 +34,7 @@ const unresolved = new Map();
  */
 export async function commit(method, path, options) {
   const request = JSON.stringify([method, path, options]);
-  const key = unresolved.get(request) ?? crypto.getRandomValues(new Uint32Array(4)).join('-');
+  const key = unresolved.get(request) ?? newKey();
   const headers = {...options.headers, 'Idempotency-Key': key};
   const timeoutMs = KEYED_TIMEOUT_MS + Math.ceil(request.length / BYTES_PER_MS);
   const send = () => call(method, path, {...options, headers, timeoutMs});
@@ -61,14 +64,14 @@ export function ensure(method, path, options) {
  * Sends a request that must not be repeated. If the response is lost, looks for the effect instead.
  *
  * @param {string} path
- * @param {object | undefined} json
+ * @param {Options} options those of `call`
  * @param {() => Promise<object | undefined>} findEffect returns what stands for the response, once there is an effect
  */
-export function postOnce(path, json, findEffect) {
+export function postOnce(path, options, findEffect) {
   const find = async (/** @type {Problem} */ otherwise) => (await findEffect()) ?? Promise.reject(otherwise);
   // A browser repeats a request by itself if a connection that it has reused is closed.
   const send = () =>
-    call('POST', path, {json, timeoutMs: SLOW_TIMEOUT_MS}).catch(problem =>
+    call('POST', path, {...options, timeoutMs: SLOW_TIMEOUT_MS}).catch(problem =>
       problem.status === 412 ? find(problem) : Promise.reject(problem),
     );
   return settle(send, () => find(Problem.unanswered()), 'Look for its effect before you repeat it.', false);

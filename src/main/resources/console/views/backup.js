@@ -51,7 +51,7 @@ export async function confirmRestore(title, content, path, requestOf) {
     if (await findEffect()) {
       throw Problem.of('The store has been replaced since this dialog was opened, so nothing more was restored.');
     }
-    reportRestore(await postOnce(path, json, findEffect).catch(problem => {
+    reportRestore(await postOnce(path, {json}, findEffect).catch(problem => {
       throw Object.assign(problem, {message: withLocalTimes(problem.message)});
     }));
   };

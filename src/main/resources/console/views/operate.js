@@ -3,7 +3,7 @@
 import {html, nothing} from '../lib/lit-html/lit-html.js';
 import {keyed} from '../lib/lit-html/directives/keyed.js';
 import {call, nullIf, SLOW_TIMEOUT_MS} from '../core/api.js';
-import {create, createHold, list} from '../core/admin.js';
+import {createCheckpoint, createHold, list} from '../core/admin.js';
 import {counted, localTime, sentenceCase, size} from '../core/format.js';
 import {ensure} from '../core/intention.js';
 import {Resource, SELDOM} from '../core/resource.js';
@@ -69,8 +69,8 @@ function maintenanceCard() {
 
 const checkpointPath = ({id}) => `/v1/admin/checkpoints/${encodeURIComponent(id)}`;
 
-async function createCheckpoint() {
-  const {id} = await create('checkpoints', undefined, ({origin}) => origin === 'MANUAL');
+async function addCheckpoint() {
+  const {id} = await createCheckpoint();
   notify(`Created checkpoint ${id}.`);
 }
 
@@ -114,7 +114,7 @@ function checkpointsCard() {
   const empty = emptyState('backup', 'No checkpoints', 'A checkpoint is a local copy of the store at one revision.');
   const head = ['ID', 'Created', 'Revision', 'Size', 'Actions'];
   const view = all => table('Checkpoints', head, all.map(checkpointRow), empty);
-  const action = button('Create checkpoint', acting(createCheckpoint), {iconName: 'plus'});
+  const action = button('Create checkpoint', acting(addCheckpoint), {iconName: 'plus'});
   return card('Checkpoints', loaded(checkpoints, view), action);
 }
 

@@ -16,11 +16,7 @@ final class CheckpointJson {
   private CheckpointJson() {}
 
   @Schema(name = "Checkpoints", description = "The checkpoints.")
-  record Listing(@Doc("The checkpoints, newest first.") List<Details> checkpoints) {
-    static Listing of(List<Checkpoint> found) {
-      return new Listing(found.stream().map(Details::of).toList());
-    }
-  }
+  record Listing(@Doc("The checkpoints, newest first.") List<Details> checkpoints) {}
 
   @Schema(
       name = "Checkpoint",

@@ -5,21 +5,18 @@ import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.checkpoint.CheckpointManifest;
-import io.varve.checkpoint.CheckpointOrigin;
 import io.varve.checkpoint.CheckpointService;
-import io.varve.jobs.CheckpointJob;
-import io.varve.jobs.JobRunner;
 import io.varve.model.api.ErrorCode;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.GetJson;
 import io.varve.web.http.PostJson;
+import io.varve.web.idempotency.IdempotencyKey;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResult;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
-import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
@@ -32,15 +29,14 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Creates, lists, verifies and restores checkpoints. Uses the same job as the schedule. */
+/** Creates, lists, verifies and restores checkpoints. */
 @RestController
 @ServedBy(ServedBy.Node.LOCAL)
 @Requires(Requires.Permission.ADMINISTER)
 @Tag(name = "Admin")
 record CheckpointsController(
     CheckpointService checkpoints,
-    CheckpointJob job,
-    JobRunner<CheckpointManifest> runner,
+    ManualCheckpoints manual,
     WorkPools pools,
     RestoreGuard replacement) {
   private static final String PATH = "/v1/admin/checkpoints";
@@ -50,7 +46,8 @@ record CheckpointsController(
   @Requires(Requires.Permission.OPERATE)
   @GetJson(PATH)
   CheckpointJson.Listing listCheckpoints() {
-    return CheckpointJson.Listing.of(checkpoints.list());
+    return new CheckpointJson.Listing(
+        checkpoints.list().stream().map(CheckpointJson.Details::of).toList());
   }
 
   @Operation(
@@ -58,13 +55,20 @@ record CheckpointsController(
       description =
           "Copies the newest state of the store into a new directory, and verifies the copy if the"
               + " settings require it. Reads and writes continue meanwhile.")
+  @Parameter(
+      name = IdempotencyKey.HEADER,
+      in = ParameterIn.HEADER,
+      description =
+          "A unique name for this request. Until this node restarts, or has got 100 other keys, a"
+              + " repetition returns the same checkpoint.",
+      example = "before-upgrade")
   @ApiErrors({ErrorCode.JOB_RUNNING, ErrorCode.CHECKPOINT_DAMAGED, ErrorCode.DISK_FULL})
   @ApiResult(value = "The checkpoint was created.", created = true)
   @Requires(Requires.Permission.OPERATE)
   @PostMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
-  ResponseEntity<CheckpointJson.Details> createCheckpoint(HttpServletRequest request) {
+  ResponseEntity<CheckpointJson.Details> createCheckpoint(ApiRequest request) {
     CheckpointManifest created =
-        pools.job(() -> runner.runNow(() -> job.runOnce(CheckpointOrigin.MANUAL)));
+        manual.create(IdempotencyKey.of(request.call(), request.caller().principal().id()));
     return ResponseEntity.created(URI.create(request.getContextPath() + PATH + "/" + created.id()))
         .body(CheckpointJson.Details.of(created));
   }

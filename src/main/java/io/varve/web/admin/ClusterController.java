@@ -35,32 +35,22 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Shows and changes the cluster that this node is in, and compares the stores of its nodes. */
+/** Shows and changes the cluster of this node, if it has one, and compares its stores. */
 @RestController
 @Requires(Requires.Permission.ADMINISTER)
 @Tag(name = "Admin")
-final class ClusterController {
+record ClusterController(@Nullable ClusterNode node, WorkPools pools) {
   private static final String MEMBERS = "/v1/admin/cluster/members";
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.:\\[\\]-]{1,260}");
 
-  /** This node, or null if the store is not in a cluster. */
-  private final @Nullable ClusterNode member;
-
-  private final WorkPools pools;
-
-  ClusterController(@Nullable ClusterNode member, WorkPools pools) {
-    this.member = member;
-    this.pools = pools;
-  }
-
   private ClusterNode member() {
-    if (member == null) {
+    if (node == null) {
       throw StoreErrors.of(
           ErrorCode.NOT_FOUND,
           "This store is not part of a cluster, because varve.cluster.enabled is not set.");
     }
-    return member;
+    return node;
   }
 
   @Operation(
@@ -73,9 +63,9 @@ final class ClusterController {
   @ServedBy(ServedBy.Node.LOCAL)
   @GetJson("/v1/cluster")
   ClusterJson getCluster() {
-    return member == null
+    return node == null
         ? new ClusterJson(null, null, null, null, null, null, List.of(), null)
-        : ClusterJson.of(member.status(), member.failoverProblems());
+        : ClusterJson.of(node.status(), node.failoverProblems());
   }
 
   @Operation(
@@ -90,13 +80,13 @@ final class ClusterController {
   @PostMapping(path = MEMBERS, consumes = MediaType.APPLICATION_JSON_VALUE)
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void addMember(@RequestBody NewMember added) {
-    ClusterNode leader = member();
-    leader.add(
-        new Member(
-            text("id", added.id()),
-            address(text("address", added.address())),
-            text("http", added.http()),
-            true));
+    member()
+        .add(
+            new Member(
+                text("id", added.id()),
+                address(text("address", added.address())),
+                text("http", added.http()),
+                true));
   }
 
   private static String text(String field, @Nullable String text) {

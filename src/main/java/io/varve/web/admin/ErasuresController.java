@@ -6,7 +6,6 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.backup.ContinuousBackup;
 import io.varve.jobs.ErasureJob;
 import io.varve.model.KeyRange;
-import io.varve.model.KeyRanges;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.history.Erasure;
@@ -28,7 +27,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.ResponseStatus;
@@ -38,37 +36,13 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Requires(Requires.Permission.ADMINISTER)
 @Tag(name = "Admin")
-final class ErasuresController {
-  private final ErasureJob job;
-  private final MvccTransactionManager transactions;
-  private final TransactionOptions options;
-  private final @Nullable ContinuousBackup backup;
-  private final List<OwnedRange> owned;
-  private final KeyRanges kubernetes;
-  private final WorkPools pools;
-
-  ErasuresController(
-      ErasureJob job,
-      MvccTransactionManager transactions,
-      TransactionOptions options,
-      @Nullable ContinuousBackup backup,
-      ObjectProvider<OwnedRange> owned,
-      WorkPools pools) {
-    this.job = job;
-    this.transactions = transactions;
-    this.options = options;
-    this.backup = backup;
-    // A single key of the etcd API can be erased, but not a part of a chain.
-    this.owned = owned.stream().filter(range -> !range.owner().equals(OwnedRange.ETCD)).toList();
-    this.kubernetes =
-        KeyRanges.of(
-            owned.stream()
-                .filter(range -> range.owner().equals(OwnedRange.ETCD))
-                .map(range -> KeyRange.prefix(range.prefix()))
-                .toList());
-    this.pools = pools;
-  }
-
+record ErasuresController(
+    ErasureJob job,
+    MvccTransactionManager transactions,
+    TransactionOptions options,
+    @Nullable ContinuousBackup backup,
+    List<OwnedRange> owned,
+    WorkPools pools) {
   @Operation(
       summary = "Erase old versions",
       description =
@@ -86,7 +60,10 @@ final class ErasuresController {
     if (keys == null) {
       throw StoreErrors.malformed("key", "Give the key or the prefix to erase.");
     }
-    keys.requireUsable(transactions.limits().maxKeyBytes(), owned);
+    // A single key of the etcd API can be erased, but not a part of a chain.
+    keys.requireUsable(
+        transactions.limits().maxKeyBytes(),
+        owned.stream().filter(range -> !range.owner().equals(OwnedRange.ETCD)).toList());
     boolean isAll = Boolean.TRUE.equals(body.all());
     if (isAll) {
       request.caller().require(Action.WRITE, keys.range());
@@ -140,7 +117,9 @@ final class ErasuresController {
           "A bucket with versioning, a replica of the backup, and an earlier varve.backup.url have"
               + " the data until you delete it there.");
     }
-    if (kubernetes.touch(erasure.range())) {
+    if (owned.stream()
+        .filter(range -> range.owner().equals(OwnedRange.ETCD))
+        .anyMatch(range -> KeyRange.prefix(range.prefix()).overlaps(erasure.range()))) {
       copies.add(
           "If Kubernetes stores these keys, its cache serves their old versions. Restart every"
               + " kube-apiserver.");

@@ -1,29 +1,36 @@
 package io.varve.web.admin;
 
 import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.tags.Tag;
+import io.varve.model.IdempotencyId;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
+import io.varve.model.api.ErrorCode;
 import io.varve.model.history.Hold;
 import io.varve.mvcc.holds.RevisionHolds;
+import io.varve.mvcc.idempotency.IdempotencyErrors;
 import io.varve.store.StoreManager;
 import io.varve.web.auth.Requires;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.http.GetJson;
 import io.varve.web.http.PostJson;
+import io.varve.web.idempotency.IdempotencyKey;
 import io.varve.web.json.BoundsJson;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResult;
 import io.varve.web.openapi.Doc;
-import jakarta.servlet.http.HttpServletRequest;
+import io.varve.web.request.ApiRequest;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
@@ -53,15 +60,28 @@ record HoldsController(StoreManager stores) {
           "Keeps the revision readable until the hold expires or is released. The"
               + " hold protects the revision from prune, and survives restarts. If the"
               + " commit log is off and a crash loses the revision, the hold ends.")
+  @Parameter(
+      name = IdempotencyKey.HEADER,
+      in = ParameterIn.HEADER,
+      description =
+          "A unique name for this request. While the hold lasts, a repetition returns it.",
+      example = "export-4711")
   @ApiErrors.AtRevision
+  @ApiErrors(ErrorCode.IDEMPOTENCY_KEY_REUSED)
   @ApiResult(value = "The revision is held.", created = true)
   @PostJson(PATH)
-  ResponseEntity<HoldJson> addHold(HttpServletRequest request, @RequestBody AddRequest body) {
+  ResponseEntity<HoldJson> addHold(ApiRequest request, @RequestBody AddRequest body) {
     Duration ttl = ttl(body.ttl());
-    String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
-    HoldJson created =
-        HoldJson.of(
-            holds().add(id, body.revisionOrNull(), ttl, FieldValidation.label(body.label())));
+    Revision revision = body.revisionOrNull();
+    String label = FieldValidation.label(body.label());
+    IdempotencyId key = IdempotencyKey.of(request.call(), request.caller().principal().id());
+    long id = key == null ? ThreadLocalRandom.current().nextLong() : key.high();
+    Hold hold = holds().add(HexFormat.of().toHexDigits(id), revision, ttl, label);
+    if (!Objects.equals(label, hold.label())
+        || (revision != null && !revision.equals(hold.revision()))) {
+      throw IdempotencyErrors.idempotencyKeyReused();
+    }
+    HoldJson created = HoldJson.of(hold);
     return ResponseEntity.created(URI.create(request.getContextPath() + PATH + "/" + created.id()))
         .body(created);
   }
@@ -70,7 +90,7 @@ record HoldsController(StoreManager stores) {
   @ApiResult("The holds in force.")
   @GetJson(PATH)
   HoldJson.Listing listHolds() {
-    return HoldJson.Listing.of(holds().list());
+    return new HoldJson.Listing(holds().list().stream().map(HoldJson::of).toList());
   }
 
   @Operation(summary = "Read a hold")
@@ -142,11 +162,7 @@ record HoldsController(StoreManager stores) {
     }
 
     @Schema(name = "Holds", description = "The holds in force.")
-    record Listing(@Doc("The holds, in the order of their revisions.") List<HoldJson> holds) {
-      static Listing of(List<Hold> holds) {
-        return new Listing(holds.stream().map(HoldJson::of).toList());
-      }
-    }
+    record Listing(@Doc("The holds, in the order of their revisions.") List<HoldJson> holds) {}
   }
 
   @Schema(name = "HoldRequest", description = "The revision to hold, and for how long.")

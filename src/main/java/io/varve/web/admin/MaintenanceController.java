@@ -27,7 +27,6 @@ import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -39,26 +38,12 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Requires(Requires.Permission.OPERATE)
 @Tag(name = "Admin", description = "Maintenance, statistics and limits.")
-final class MaintenanceController {
-  private final MaintenanceJobs jobs;
-  private final PruneJob pruneJob;
-  private final StoreManager stores;
-  private final List<OwnedRange> owned;
-  private final WorkPools pools;
-
-  MaintenanceController(
-      MaintenanceJobs jobs,
-      PruneJob pruneJob,
-      StoreManager stores,
-      ObjectProvider<OwnedRange> owned,
-      WorkPools pools) {
-    this.jobs = jobs;
-    this.pruneJob = pruneJob;
-    this.stores = stores;
-    this.owned = owned.stream().toList();
-    this.pools = pools;
-  }
-
+record MaintenanceController(
+    MaintenanceJobs jobs,
+    PruneJob pruneJob,
+    StoreManager stores,
+    List<OwnedRange> owned,
+    WorkPools pools) {
   @Operation(summary = "Write unflushed data to SST files")
   @ApiErrors({ErrorCode.JOB_RUNNING, ErrorCode.DISK_FULL})
   @ApiResult("The result of this flush.")
@@ -101,15 +86,10 @@ final class MaintenanceController {
       request.caller().requireReader(keys.range()); // the counts tell which keys exist
       keys.requireUsable(stores.transactions().limits().maxKeyBytes(), owned);
     }
+    KeyRange range = keys == null ? KeyRange.ALL : keys.range();
     return JobJson.Prune.of(
         JobTotals.of(
-            pools.job(
-                () ->
-                    jobs.prune()
-                        .runNow(
-                            () ->
-                                pruneJob.runOnce(
-                                    rule, keys == null ? KeyRange.ALL : keys.range(), dryRun)))));
+            pools.job(() -> jobs.prune().runNow(() -> pruneJob.runOnce(rule, range, dryRun)))));
   }
 
   /**

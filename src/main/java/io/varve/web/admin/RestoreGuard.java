@@ -88,14 +88,13 @@ record RestoreGuard(
               .transactions()
               .withoutCommits(
                   REPLACING,
-                  () -> {
-                    return stores.whileClosed(
-                        preserve(isForced, isBackupIntact, kept::set)
-                            ? work
-                            : last ->
-                                checkpoints.keepingReplaced(
-                                    keepFreeBytes(), () -> work.apply(last)));
-                  });
+                  () ->
+                      stores.whileClosed(
+                          preserve(isForced, isBackupIntact, kept::set)
+                              ? work
+                              : last ->
+                                  checkpoints.keepingReplaced(
+                                      keepFreeBytes(), () -> work.apply(last))));
         };
     RestoredCheckpoint restored = pools.job(() -> restore.apply(precondition, swap));
     return CheckpointJson.Restored.of(restored, kept.get());

@@ -279,21 +279,20 @@ final class HoldsIT {
   }
 
   @Test
-  void add_withIdempotencyKey_isRefused() {
-    assertProblem(
-        api.send(
-            "POST",
-            PATH,
-            "{\"ttl\":\"PT1H\"}",
-            "Content-Type",
-            "application/json",
-            "Idempotency-Key",
-            "once"),
-        Problem.malformed(
-            "Idempotency-Key",
-            "This call does not support the header, so a retry would run again. Send it without the"
-                + " header; docs/API.md describes the effect of a repetition.",
-            PATH));
+  void add_repeatedWithItsIdempotencyKey_returnsTheFirstHold() {
+    Response first = addWithKey("once", "{\"ttl\":\"PT1H\",\"label\":\"export\"}");
+    Response repeated = addWithKey("once", "{\"ttl\":\"PT1H\",\"label\":\"export\"}");
+    Response reused = addWithKey("once", "{\"ttl\":\"PT1H\",\"label\":\"other\"}");
+    Response other = addWithKey("twice", "{\"ttl\":\"PT1H\",\"label\":\"export\"}");
+
+    assertThat(first.status()).as(first.body()).isEqualTo(201);
+    assertThat(repeated.body()).isEqualTo(first.body());
+    assertThat(reused.json().get("code").asString()).isEqualTo("IDEMPOTENCY_KEY_REUSED");
+    assertThat(api.get(PATH).json().get("holds")).containsExactly(first.json(), other.json());
+  }
+
+  private Response addWithKey(String key, String body) {
+    return api.send("POST", PATH, body, "Content-Type", "application/json", "Idempotency-Key", key);
   }
 
   @Test

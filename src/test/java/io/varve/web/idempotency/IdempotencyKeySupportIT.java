@@ -2,15 +2,16 @@ package io.varve.web.idempotency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swagger.v3.oas.annotations.Parameter;
 import io.varve.web.Api;
 import io.varve.web.Api.Response;
 import io.varve.web.VarveServer;
-import io.varve.web.openapi.Idempotent;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.web.bind.annotation.RequestMethod;
 import org.springframework.web.servlet.mvc.method.RequestMappingInfo;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
@@ -43,7 +44,10 @@ final class IdempotencyKeySupportIT {
             (info, method) -> {
               if (method.getBeanType().getName().startsWith("io.varve.web.")) {
                 for (String call : writesOf(info)) {
-                  if (method.hasMethodAnnotation(Idempotent.class)) {
+                  if (AnnotatedElementUtils.findMergedRepeatableAnnotations(
+                          method.getMethod(), Parameter.class)
+                      .stream()
+                      .anyMatch(declared -> declared.name().equals(IdempotencyKey.HEADER))) {
                     kept.add(call);
                   } else {
                     requireRefusal(call, info);
@@ -59,6 +63,8 @@ final class IdempotencyKeySupportIT {
             "DELETE /v1/kv-b64",
             "DELETE /v1/kv-b64/**",
             "DELETE /v1/kv/**",
+            "POST /v1/admin/checkpoints",
+            "POST /v1/admin/holds",
             "POST /v1/batch",
             "POST /v1/pop",
             "POST /v1/queues/acknowledge",
@@ -74,7 +80,6 @@ final class IdempotencyKeySupportIT {
             "PUT /v1/kv/**");
     assertThat(refused)
         .contains(
-            "POST /v1/admin/checkpoints",
             "POST /v1/admin/checkpoints/{id}/restore",
             "POST /v1/admin/flush",
             "POST /v1/bulk",
@@ -103,13 +108,15 @@ final class IdempotencyKeySupportIT {
   }
 
   @Test
-  void checkpoint_withAnIdempotencyKey_isRefused() {
+  void checkpoint_repeatedWithItsKey_isCreatedOnce() {
     int before = api.get("/v1/admin/checkpoints").json().get("checkpoints").size();
-    for (int i = 0; i < 2; i++) {
-      Response response = api.send("POST", "/v1/admin/checkpoints", "", "Idempotency-Key", "twice");
-      assertThat(response.status()).isEqualTo(400);
-    }
-    assertThat(api.get("/v1/admin/checkpoints").json().get("checkpoints")).hasSize(before);
+    Response first = api.send("POST", "/v1/admin/checkpoints", "", "Idempotency-Key", "twice");
+    var _ = api.put("/v1/kv/between", "the attempts");
+    Response second = api.send("POST", "/v1/admin/checkpoints", "", "Idempotency-Key", "twice");
+
+    assertThat(first.status()).as(first.body()).isEqualTo(201);
+    assertThat(second.body()).isEqualTo(first.body());
+    assertThat(api.get("/v1/admin/checkpoints").json().get("checkpoints")).hasSize(before + 1);
   }
 
   @Test

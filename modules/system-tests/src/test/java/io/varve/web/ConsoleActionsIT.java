@@ -112,6 +112,11 @@ final class ConsoleActionsIT extends ProxiedConsole {
     browser.click("Create checkpoint");
     browser.awaitText("Created checkpoint");
     assertThat(list("checkpoints")).hasSize(before + 1);
+    proxy.cause(Fault.REPEAT_AT_ONCE, "POST /v1/admin/checkpoints", 1);
+    var _ = api.put("/v1/kv/between", "the checkpoints");
+    browser.click("Create checkpoint");
+    browser.awaitText("-r" + api.get("/v1/kv/between").revision() + ".");
+    assertThat(list("checkpoints")).hasSize(before + 2);
     loseResponseTo("POST /v1/admin/holds");
     browser.write("Label", "once\n");
     browser.awaitText("is held.");

@@ -235,15 +235,23 @@ public final class RevisionHolds implements Table {
    * a ttl that is too long or not positive, TOO_MANY_REQUESTS at the limit of holds, and the error
    * of any write if the store is read-only.
    *
-   * @param id 16 hexadecimal digits that no other hold has
+   * @param id 16 hexadecimal digits. If a hold in force has this id, that hold is returned
+   *     unchanged
    */
   public Hold add(String id, @Nullable Revision revision, Duration ttl, @Nullable String label) {
     storeState.requireWritable();
     requireTtl(ttl);
     synchronized (this) {
-      Invariant.check(!entries.containsKey(id), "hold ids must be unique");
-      requireCapacity();
       Instant now = now();
+      Entry earlier = entries.get(id);
+      if (earlier != null) {
+        Invariant.check(!earlier.hold.isTag(), "hold ids must be unique");
+        if (!isOver(earlier, now)) {
+          return earlier.hold;
+        }
+        end(List.of(earlier));
+      }
+      requireCapacity();
       SnapshotRegistry.Lease lease = register.apply(revision);
       KeyRanges keys = keysToHold(lease);
       lease.retentionOnly();
