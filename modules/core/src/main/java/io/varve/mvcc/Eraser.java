@@ -10,13 +10,10 @@ import io.varve.model.history.Hold;
 import io.varve.mvcc.coordination.CoordinationTable;
 import io.varve.mvcc.erasure.ErasureLedger;
 import io.varve.mvcc.erasure.ErasureSurvey;
-import io.varve.mvcc.erasure.ErasureTable;
 import io.varve.mvcc.read.HeldRevisions;
-import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
-import io.varve.storage.StorageService;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -50,13 +47,7 @@ public final class Eraser {
   private static final Duration READER_POLL_INTERVAL = Duration.ofMillis(5);
 
   private final MvccStore store;
-  private final StorageService storage;
-  private final VersionTables tables;
-  private final ErasureTable table;
-  private final RetentionManager retention;
-  private final MaintenanceCoordinator maintenance;
-  private final SnapshotRegistry registry;
-  private final @Nullable BackupPin backup;
+  private final StoreParts parts;
 
   /**
    * For each erasure that is delayed by open snapshots, the revisions that were in use when the
@@ -84,15 +75,9 @@ public final class Eraser {
    */
   private record Purge(List<Erasure> erasures, long sealed, Set<String> files) {}
 
-  Eraser(MvccStore store, StoreParts parts) {
+  Eraser(MvccStore store) {
     this.store = store;
-    this.storage = parts.storage;
-    this.tables = parts.tables;
-    this.table = parts.erasures;
-    this.retention = parts.retention;
-    this.maintenance = parts.maintenance;
-    this.registry = parts.registry;
-    this.backup = parts.settings.logs().backup();
+    this.parts = store.parts;
   }
 
   /**
@@ -104,42 +89,34 @@ public final class Eraser {
     store.commits().requireWritable();
     long upTo = store.visible().value();
     long deadlineNanos = System.nanoTime() + READER_TIMEOUT.toNanos();
-    while (registry.oldestReader() < upTo && System.nanoTime() - deadlineNanos < 0) {
+    while (parts.registry.oldestReader() < upTo && System.nanoTime() - deadlineNanos < 0) {
       LockSupport.parkNanos(READER_POLL_INTERVAL.toNanos());
     }
     var _ = store.flush();
-    return store
-        .tags()
-        .betweenChanges(
-            () -> {
-              var survey = new ErasureSurvey(tables, range, upTo, store.tags().list());
-              store
-                  .holds()
-                  .replace(
-                      survey.affected().stream()
-                          .map(tag -> tag.without(KeyRanges.of(range)))
-                          .toList());
-              long revision = retention.orderErasure(range, upTo);
-              return survey.resultOf(
-                  list().stream()
-                      .filter(erasure -> erasure.revision() == revision)
-                      .findAny()
-                      .orElseThrow());
-            });
+    return store.tags().betweenChanges(() -> orderFlushed(range, upTo));
+  }
+
+  private Erasure.Ordered orderFlushed(KeyRange range, long upTo) {
+    var survey = new ErasureSurvey(parts.tables, range, upTo, store.tags().list());
+    parts.holds.replace(
+        survey.affected().stream().map(tag -> tag.without(KeyRanges.of(range))).toList());
+    long revision = parts.retention.orderErasure(range, upTo);
+    return survey.resultOf(
+        list().stream().filter(erasure -> erasure.revision() == revision).findAny().orElseThrow());
   }
 
   /** The revision of the newest erasure; 0 if there is none. Reads nothing. */
   public long newest() {
-    return table.newest();
+    return parts.erasures.newest();
   }
 
   /** Returns the unfinished and the last finished erasures, the oldest first. May flush. */
   public List<Erasure> list() {
-    if (newest() > maintenance.flushed()) {
+    if (newest() > parts.maintenance.flushed()) {
       var _ = store.flush();
     }
-    long flushed = maintenance.flushed();
-    return table.list().stream().filter(erasure -> erasure.revision() <= flushed).toList();
+    long flushed = parts.maintenance.flushed();
+    return parts.erasures.list().stream().filter(erasure -> erasure.revision() <= flushed).toList();
   }
 
   /**
@@ -148,7 +125,7 @@ public final class Eraser {
    */
   public long erasedTo() {
     // The database may be a copy from another node, beside an older log.
-    return Math.min(table.erasedTo(), store.commitLog().bounds().base());
+    return Math.min(parts.erasures.erasedTo(), parts.log.bounds().base());
   }
 
   /** Returns the erasures that are not complete, the oldest first. May flush. */
@@ -178,7 +155,7 @@ public final class Eraser {
     }
     List<Erasure> finished = pending.stream().takeWhile(purged::contains).toList();
     if (!finished.isEmpty()) {
-      table.finish(finished.getLast().revision());
+      parts.erasures.finish(finished.getLast().revision());
       finished.forEach(purged::remove);
     }
     return Stream.concat(
@@ -191,7 +168,7 @@ public final class Eraser {
    * Takes only the first step of the pending erasures, after which no read returns their values.
    */
   void removePendingVersions() {
-    long erasedTo = table.erasedTo();
+    long erasedTo = parts.erasures.erasedTo();
     for (Erasure erasure : list()) {
       if (erasure.revision() > erasedTo) {
         var _ = removeVersions(erasure);
@@ -204,11 +181,11 @@ public final class Eraser {
    * removal, the range is scanned again only after one of those snapshots has ended.
    */
   private boolean removeVersions(Erasure erasure) {
-    Set<HeldRevisions.Held> held = registry.held().below(erasure.upTo(), erasure.range());
+    Set<HeldRevisions.Held> held = parts.registry.held().below(erasure.upTo(), erasure.range());
     if (!held.isEmpty() && held.equals(heldBack.get(erasure))) {
       return false;
     }
-    boolean isRemoved = maintenance.erase(erasure, new ErasureLedger(storage));
+    boolean isRemoved = parts.maintenance.erase(erasure, new ErasureLedger(parts.storage));
     if (isRemoved) {
       heldBack.remove(erasure);
     } else {
@@ -245,18 +222,18 @@ public final class Eraser {
   private Purge rewriteFiles(List<Erasure> erasures, Redaction redaction) {
     // Puts each ordered record into a file of the log, and each response into a row.
     var _ = store.flush();
-    long sealed = store.commitLog().local().seal();
+    long sealed = parts.log.local().seal();
     KeyRanges keys = KeyRanges.of(erasures.stream().map(Erasure::range).toList());
     store.idempotency().redact(content -> redaction.apply(content, keys));
     for (KeyRange range : keys.ranges()) {
-      VersionTables.compact(storage, range);
+      VersionTables.compact(parts.storage, range);
     }
-    storage.compact(
+    parts.storage.compact(
         ColumnFamily.CURRENT, CoordinationTable.lowerBound(), CoordinationTable.upperBound());
-    storage.compact(
+    parts.storage.compact(
         ColumnFamily.VERSIONS, VersionedKeyCodec.SAFE_POINTS, VersionedKeyCodec.SAFE_POINTS);
-    storage.compact(ColumnFamily.META);
-    return new Purge(erasures, sealed, new HashSet<>(storage.unlistedFiles()));
+    parts.storage.compact(ColumnFamily.META);
+    return new Purge(erasures, sealed, new HashSet<>(parts.storage.unlistedFiles()));
   }
 
   /**
@@ -264,6 +241,7 @@ public final class Eraser {
    * null if all files are deleted.
    */
   private Erasure.@Nullable Obstacle deleteFiles(Purge purge) {
+    BackupPin backup = parts.settings.logs().backup();
     if (backup != null && !backup.isUploaded(store.storeId(), purge.sealed)) {
       return new Erasure.Obstacle(
           Erasure.Obstacle.Kind.BACKUP,
@@ -271,13 +249,13 @@ public final class Eraser {
           "The commit log stays until the continuous backup has revision %s. If that takes long, see varve backup list."
               .formatted(purge.sealed));
     }
-    if (maintenance.flushed() < purge.sealed) {
+    if (parts.maintenance.flushed() < purge.sealed) {
       var _ = store.flush();
     }
-    CommitLog log = store.commitLog().local();
-    log.trimBelow(Math.min(purge.sealed, maintenance.flushed()), LogRetention.NOTHING);
+    CommitLog log = parts.log.local();
+    log.trimBelow(Math.min(purge.sealed, parts.maintenance.flushed()), LogRetention.NOTHING);
     store.commitReader().withhold(Math.min(purge.sealed, log.bounds().base()));
-    purge.files.retainAll(storage.unlistedFiles());
+    purge.files.retainAll(parts.storage.unlistedFiles());
     return log.bounds().base() < purge.sealed || log.hasTrimmedFiles() || !purge.files.isEmpty()
         ? Erasure.Obstacle.work(
             "Replaced files are being deleted. A scan or a watch may still be reading such"

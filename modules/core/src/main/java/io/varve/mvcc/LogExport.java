@@ -6,10 +6,8 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.history.ClockError;
 import io.varve.mvcc.schema.LostRevisionTable;
-import io.varve.mvcc.schema.StoreFormat;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The view of an open store's log that a backup reads. The view includes records of all kinds, but
@@ -19,22 +17,11 @@ public final class LogExport {
   private static final Duration VISIBLE_TIMEOUT = Duration.ofSeconds(10);
 
   private final MvccStore store;
-  private final ReentrantLock commitLock;
-  private final LostRevisionTable lost;
-  private final List<ClockError> clockErrors;
-  private final StoreFormat format;
+  private final StoreParts parts;
 
-  LogExport(
-      MvccStore store,
-      ReentrantLock commitLock,
-      LostRevisionTable lost,
-      List<ClockError> clockErrors,
-      StoreFormat format) {
-    this.clockErrors = clockErrors;
+  LogExport(MvccStore store) {
     this.store = store;
-    this.commitLock = commitLock;
-    this.lost = lost;
-    this.format = format;
+    this.parts = store.parts;
   }
 
   /**
@@ -46,11 +33,11 @@ public final class LogExport {
   public long sync() throws InterruptedException {
     long upToMs = store.clock().millis() - 1; // a later record may share this millisecond
     long ordered;
-    commitLock.lock(); // a record gets its time before it counts as ordered
+    parts.commitLock.lock(); // a record gets its time before it counts as ordered
     try {
       ordered = store.commits().lastOrdered();
     } finally {
-      commitLock.unlock();
+      parts.commitLock.unlock();
     }
     if (!store.awaitVisible(new Revision(ordered), VISIBLE_TIMEOUT)) {
       throw StoreErrors.unavailable("Revision " + ordered + " has not become visible.");
@@ -69,7 +56,7 @@ public final class LogExport {
 
   /** The time of the newest record, durable or not, in ms since 1970. */
   public long lastTimeMs() {
-    return store.commitLog().bounds().lastTimeMs();
+    return parts.log.bounds().lastTimeMs();
   }
 
   /** The revision above which the log has all records. */
@@ -79,7 +66,7 @@ public final class LogExport {
 
   /** Reads as {@link CommitLog#readAfter} does. The caller must stop at {@link #newest}. */
   public LogCursor readAfter(long revision) {
-    return store.commitLog().readAfter(revision);
+    return parts.log.readAfter(revision);
   }
 
   /**
@@ -87,16 +74,16 @@ public final class LogExport {
    * these losses.
    */
   public List<LostRevisionTable.Loss> losses() {
-    return lost.losses();
+    return parts.lost.losses();
   }
 
   /** The periods whose commits were timestamped by a wrong clock. */
   public List<ClockError> clockErrors() {
-    return clockErrors;
+    return parts.snapshots.clockErrors();
   }
 
   /** The version of the on-disk format that a reader of the records so far must know. */
   public int formatVersion() {
-    return format.version();
+    return parts.format.version();
   }
 }

@@ -41,8 +41,8 @@ final class MaintenanceCoordinator {
   private final ReentrantLock stepLock = new ReentrantLock(true);
 
   private final Flusher flusher;
-  private final Pruner collector;
-  private final RetentionManager retention;
+  private final Pruner pruner;
+  private final StoreRetention retention;
   private final StoreStateMachine state;
   private final CommitLog log;
   private final LogSyncer logSync;
@@ -55,15 +55,15 @@ final class MaintenanceCoordinator {
 
   MaintenanceCoordinator(
       Flusher flusher,
-      Pruner collector,
-      RetentionManager retention,
+      Pruner pruner,
+      StoreRetention retention,
       StoreStateMachine state,
       CommitLog log,
       LogSyncer logSync,
       CommitPipeline commits,
       CompactionPostponement postponement) {
     this.flusher = flusher;
-    this.collector = collector;
+    this.pruner = pruner;
     this.retention = retention;
     this.state = state;
     this.log = log;
@@ -158,7 +158,7 @@ final class MaintenanceCoordinator {
       state.requireLive();
       postponement.beforePrune();
       PruneResult result =
-          collector.prune(request, retention.plan(request, order, flushed()), this::yieldToFlush);
+          pruner.prune(request, retention.plan(request, order, flushed()), this::yieldToFlush);
       retention.measureBacklog();
       return result;
     } finally {
@@ -176,7 +176,7 @@ final class MaintenanceCoordinator {
     try {
       state.requireLive();
       ledger.record(erasure, ledger.storage(), this::yieldToFlush);
-      return collector.erase(erasure, this::yieldToFlush);
+      return pruner.erase(erasure, this::yieldToFlush);
     } finally {
       stepLock.unlock();
       pruneLock.unlock();

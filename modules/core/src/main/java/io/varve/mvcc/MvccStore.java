@@ -1,9 +1,9 @@
 package io.varve.mvcc;
 
 import io.varve.commit.CommitPipeline;
-import io.varve.commit.StoreStateMachine;
-import io.varve.commit.Watermarks;
-import io.varve.log.CommitLog;
+import io.varve.memtable.MemTable;
+import io.varve.memtable.MemTableView;
+import io.varve.model.Invariant;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
@@ -24,7 +24,6 @@ import io.varve.mvcc.prune.PruneResult;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.KeyCounter;
 import io.varve.mvcc.read.Snapshot;
-import io.varve.mvcc.read.SnapshotManager;
 import io.varve.mvcc.read.StateDigest;
 import io.varve.mvcc.recovery.CheckpointDescriptor;
 import io.varve.mvcc.recovery.ReopenState;
@@ -46,18 +45,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MvccStore implements AutoCloseable {
 
-  private final StoreParts parts;
-  private final CommitPipeline commits;
-  private final MaintenanceCoordinator maintenance;
-  private final SnapshotManager snapshots;
-  private final StoreStateMachine state;
-  private final Watermarks watermarks;
-  private final StoreRetention retention;
+  final StoreParts parts;
   private final StoreCompaction compaction;
   private final StoreExpiries expiries;
   private final StoreIntegrity integrity;
   private final StoreMetadata metadata;
-  private final StoreShutdown shutdown;
   private final Eraser eraser;
   private final Tags tags;
   private final IdempotencyQuota idempotencyQuota;
@@ -68,28 +60,21 @@ public final class MvccStore implements AutoCloseable {
   MvccStore(StoreParts parts, Supplier<@Nullable ReopenState> reopenState) {
     this.parts = parts;
     this.reopenState = reopenState;
-    this.commits = parts.commits;
-    this.maintenance = parts.maintenance;
-    this.snapshots = parts.snapshots;
-    this.state = parts.state;
-    this.watermarks = parts.watermarks;
-    this.retention = new StoreRetention(parts);
     this.compaction = new StoreCompaction(parts);
     this.expiries = new StoreExpiries(parts);
     this.integrity = new StoreIntegrity(parts);
     this.metadata = new StoreMetadata(parts);
-    this.shutdown = new StoreShutdown(parts);
-    this.keyCounter = new KeyCounter(snapshots);
+    this.keyCounter = new KeyCounter(parts.snapshots);
     this.idempotencyQuota =
         new IdempotencyQuota(parts.idempotency, parts.settings.limits().idempotency());
-    this.eraser = new Eraser(this, parts);
+    this.eraser = new Eraser(this);
     this.tags =
         new Tags(
             parts.holds,
-            snapshots,
-            state,
+            parts.snapshots,
+            parts.state,
             parts.clock,
-            retention::maxHistoryBytes,
+            parts.retention::maxHistoryBytes,
             eraser::pending,
             parts::allowsNewRecords);
   }
@@ -98,7 +83,7 @@ public final class MvccStore implements AutoCloseable {
 
   /** The newest visible state. */
   public Snapshot snapshot() {
-    return snapshots.newest();
+    return parts.snapshots.newest();
   }
 
   /**
@@ -106,7 +91,7 @@ public final class MvccStore implements AutoCloseable {
    * caller must be the only writer of {@code key}. An expired key is renewed too.
    */
   public @Nullable Value renewNewest(Key key, long expiresAtMs) {
-    return snapshots.renewNewest(key, expiresAtMs);
+    return parts.snapshots.renewNewest(key, expiresAtMs);
   }
 
   /**
@@ -118,7 +103,7 @@ public final class MvccStore implements AutoCloseable {
    * never become visible.
    */
   public Snapshot snapshotOfOrdered() {
-    return snapshots.ofOrdered();
+    return parts.snapshots.ofOrdered();
   }
 
   /**
@@ -126,7 +111,7 @@ public final class MvccStore implements AutoCloseable {
    * of the snapshot then throw REVISION_PRUNED.
    */
   public Snapshot snapshotEvenIfPruned(Revision revision) {
-    return snapshots.at(revision);
+    return parts.snapshots.at(revision);
   }
 
   /**
@@ -135,7 +120,7 @@ public final class MvccStore implements AutoCloseable {
    * time. If the time is pruned, the reads of the snapshot throw REVISION_PRUNED.
    */
   public Snapshot snapshotEvenIfPruned(Instant time) {
-    return snapshots.at(time);
+    return parts.snapshots.at(time);
   }
 
   /**
@@ -143,7 +128,7 @@ public final class MvccStore implements AutoCloseable {
    * all keys are pruned there.
    */
   public Snapshot snapshotAt(Revision revision) {
-    return snapshots.at(revision).requireAnyExact();
+    return parts.snapshots.at(revision).requireAnyExact();
   }
 
   /**
@@ -158,25 +143,23 @@ public final class MvccStore implements AutoCloseable {
     }
   }
 
-  /** Returns the reader of the durable commits. */
   public CommitReader commitReader() {
     return parts.commitReader;
   }
 
   /** The durable records of all kinds, for a backup. */
   public LogExport logExport() {
-    return new LogExport(
-        this, parts.commitLock, parts.lost, parts.lookup.clockErrors(), parts.format);
+    return new LogExport(this);
   }
 
   /** The newest revision that can be read. */
   public Revision visible() {
-    return new Revision(watermarks.visible());
+    return new Revision(parts.watermarks.visible());
   }
 
   /** The newest revision that survives a power failure. */
   public Revision durable() {
-    return new Revision(watermarks.durable());
+    return new Revision(parts.watermarks.durable());
   }
 
   /**
@@ -184,20 +167,12 @@ public final class MvccStore implements AutoCloseable {
    * revisions would overstate the count, because revisions have gaps.
    */
   public long countUnflushedAbove(Revision revision) {
-    return parts.memTables.view().countRecords(revision.value(), watermarks.visible());
+    return parts.memTables.view().countRecords(revision.value(), parts.watermarks.visible());
   }
 
   /** Returns a read-only view of the engine, which is closed with this store. */
   public StorageService storage() {
     return parts.readOnlyStorage;
-  }
-
-  CommitLog commitLog() {
-    return parts.openedLog.log();
-  }
-
-  CommitApplier applier() {
-    return parts.applier;
   }
 
   /** The clock that timestamps commits and decides what has expired. */
@@ -214,7 +189,11 @@ public final class MvccStore implements AutoCloseable {
    * settings name no cluster.
    */
   public Replica replica() {
-    return parts.replica();
+    if (!parts.settings.isReplica()) {
+      throw new IllegalStateException(
+          "The store is standalone; only the store of a cluster node has a replica.");
+    }
+    return new Replica(parts);
   }
 
   /** The durability level of acknowledged commits. */
@@ -227,32 +206,32 @@ public final class MvccStore implements AutoCloseable {
    * limit}, or if the store takes no writes any more.
    */
   public boolean awaitVisible(Revision revision, Duration limit) throws InterruptedException {
-    return watermarks.await(revision.value(), limit);
+    return parts.watermarks.await(revision.value(), limit);
   }
 
   public CommitPipeline commits() {
-    return commits;
+    return parts.commits;
   }
 
   /** Updates the cache of runs of deleted keys. Must be called when a commit has become visible. */
   public void afterVisible() {
-    snapshots.afterVisible();
+    parts.snapshots.afterVisible();
   }
 
   /** Whether the newest version of {@code key}, or its absence, is known without the tables. */
   public boolean isInMemory(Key key, boolean needsValue) {
-    return snapshots.isInMemory(key, needsValue);
+    return parts.reader.isInMemory(key, needsValue);
   }
 
   /** Tries to bring {@code key} into memory, in the background. */
   public CompletableFuture<?> prefetch(Key key) {
-    return snapshots.prefetch(key);
+    return parts.reader.prefetch(key);
   }
 
   /** Syncs the log up to the newest visible revision. A failed sync is not tried again. */
   public void syncLog() {
-    state.requireWritable();
-    parts.logSync.sync(watermarks.visible());
+    parts.state.requireWritable();
+    parts.logSync.sync(parts.watermarks.visible());
   }
 
   /**
@@ -300,12 +279,12 @@ public final class MvccStore implements AutoCloseable {
 
   /** Writes every ordered commit to SST files. Waits for the commits to become visible. */
   public FlushResult flush() {
-    return maintenance.flush();
+    return parts.maintenance.flush();
   }
 
   /** Frees the heap that the memtables take. During a long load, that may need no flush yet. */
   public FlushResult freeHeap() {
-    return maintenance.freeHeap();
+    return parts.maintenance.freeHeap();
   }
 
   /** The version of the on-disk format that a reader of this store's files must know. */
@@ -324,7 +303,7 @@ public final class MvccStore implements AutoCloseable {
    * SST files, so the copy needs no log.
    */
   public CheckpointDescriptor checkpoint(Path directory) {
-    return maintenance.betweenSteps(() -> flushAndCopy(directory));
+    return parts.maintenance.betweenSteps(() -> flushAndCopy(directory));
   }
 
   private CheckpointDescriptor flushAndCopy(Path directory) {
@@ -332,7 +311,7 @@ public final class MvccStore implements AutoCloseable {
     parts.storage.checkpoint(directory);
     return new CheckpointDescriptor(
         parts.storeId,
-        new Revision(maintenance.flushed()),
+        new Revision(parts.maintenance.flushed()),
         new Revision(parts.meta.ceiling().revision()), // at or above the one in the copy
         parts.format.version());
   }
@@ -343,40 +322,33 @@ public final class MvccStore implements AutoCloseable {
    * own, unless the request is a dry run.
    */
   public PruneResult prune(PruneRequest request) {
-    return maintenance.prune(request);
+    return parts.maintenance.prune(request);
   }
 
-  /** Returns the retention policy of this store, and how far its history reaches. */
   public StoreRetention retention() {
-    return retention;
+    return parts.retention;
   }
 
-  /** Returns the component that compacts the SST files of this store. */
   public StoreCompaction compaction() {
     return compaction;
   }
 
-  /** Returns the component that tracks the expired keys and records of this store. */
   public StoreExpiries expiries() {
     return expiries;
   }
 
-  /** Returns the component that verifies the files of this store. */
   public StoreIntegrity integrity() {
     return integrity;
   }
 
-  /** Returns the metadata of this store. */
   public StoreMetadata metadata() {
     return metadata;
   }
 
-  /** Returns the component that erases old versions from every file of this store. */
   public Eraser eraser() {
     return eraser;
   }
 
-  /** Returns the component that counts the keys of this store in the background. */
   public KeyCounter keyCounter() {
     return keyCounter;
   }
@@ -387,16 +359,38 @@ public final class MvccStore implements AutoCloseable {
 
   /** Returns the current status, with statistics of the engine that were just read. */
   public StoreStatus status(StorageStats engine) {
-    return parts.status(engine);
+    MemTableView view = parts.memTables.view();
+    long visible = parts.watermarks.visible();
+    return new StoreStatus(
+        parts.state.state(),
+        parts.state.reason(),
+        new StoreStatus.Revisions(
+            new Revision(visible),
+            new Revision(parts.watermarks.durable()),
+            new Revision(parts.maintenance.flushed()),
+            new Revision(parts.registry.highestSafePoint()),
+            parts.lost.ranges()),
+        new StoreStatus.Unflushed(
+            view.bytes(),
+            view.unflushed().stream().mapToLong(MemTable::versions).sum(),
+            view.oldestCommitMs()),
+        new StoreStatus.Snapshots(
+            parts.registry.size(),
+            new Revision(parts.registry.oldest(visible)),
+            parts.registry.oldestReaderAgeNanos(),
+            parts.holds.count()),
+        parts.revisions.clockStepsBack(),
+        parts.log.bytes(),
+        engine);
   }
 
   public StoreState state() {
-    return state.state();
+    return parts.state.state();
   }
 
   /** Why the store is not open; empty while it is. */
   public String stateReason() {
-    return state.reason();
+    return parts.state.reason();
   }
 
   /**
@@ -404,14 +398,14 @@ public final class MvccStore implements AutoCloseable {
    * has changed.
    */
   public boolean updateReopenReason(String reason) {
-    return state.updateReopenReason(reason);
+    return parts.state.updateReopenReason(reason);
   }
 
   /**
    * Whether an error has made the store read-only, and reopening the store may allow writes again.
    */
   public boolean needsReopening() {
-    return state.needsReopening();
+    return parts.state.needsReopening();
   }
 
   /**
@@ -419,7 +413,7 @@ public final class MvccStore implements AutoCloseable {
    * compaction: see {@link StorageStats#backgroundErrors}.
    */
   public void engineFailed() {
-    commits.becomeReadOnly(
+    parts.commits.becomeReadOnly(
         "The storage engine has failed in the background.", StoreErrors.engineFailed());
   }
 
@@ -442,17 +436,55 @@ public final class MvccStore implements AutoCloseable {
    * closes the engine, and waits for calls under way. Idempotent.
    */
   public void abandon(String reason) {
-    shutdown.abandon(reason);
+    parts.state.closeToBeReplaced(reason);
+    parts.commits.stop();
+    parts.commits.giveUp(); // closing takes for as long as the disk hangs
+    try {
+      closeEngine(); // first, so that a flush or prune under way ends at its next call
+    } finally {
+      parts.maintenance.exclusively(
+          () ->
+              Invariant.check(!parts.state.isLive(), "an abandoned store must not accept writes"));
+      parts.openedLog.close();
+    }
   }
 
   /** Closes the store like {@link #close()}, and then refuses all calls with {@code reason}. */
   public void closeToBeReplaced(String reason) {
-    shutdown.close(() -> state.closeToBeReplaced(reason));
+    parts.maintenance.exclusively(() -> flushAndClose(() -> parts.state.closeToBeReplaced(reason)));
   }
 
   /** Flushes, notes the highest assigned revision, and closes the engine. Idempotent. */
   @Override
   public void close() {
-    shutdown.close(state::close);
+    parts.maintenance.exclusively(() -> flushAndClose(parts.state::close));
+  }
+
+  private void flushAndClose(Runnable markClosed) {
+    if (state() == StoreState.CLOSED) {
+      return;
+    }
+    try {
+      if (parts.state.isLive()) {
+        var _ = flush();
+        parts.revisions.close();
+        parts.syncedFile.raiseTo(parts.log.bounds().durable());
+      }
+    } finally {
+      markClosed.run();
+      parts.commits.stop();
+      try {
+        parts.openedLog.close();
+      } finally {
+        closeEngine();
+      }
+    }
+  }
+
+  private void closeEngine() {
+    try (parts.cache;
+        parts.storage) {
+      parts.readOnlyStorage.close(); // the engine would wait for its cursors
+    }
   }
 }

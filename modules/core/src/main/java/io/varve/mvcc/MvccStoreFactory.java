@@ -114,28 +114,18 @@ public final class MvccStoreFactory {
       if (id == null) {
         throw StoreErrors.corrupted("the copy has no store id.", null);
       }
-      var loss = new LostWriteDetector(storage, settings.logs(), settings.directory());
       var events = new LogEventForwarder(listener);
-      log =
+      var opener =
           new LogOpener(
-                  storage,
-                  id,
-                  settings.logs(),
-                  settings.durability(),
-                  false,
-                  clock,
-                  events,
-                  _ -> {})
-              .openForCopy(hasLog, loss.ofMetadata());
-      var synced = new SyncedRevisionFile(settings.directory(), id);
-      parts = new StoreParts(storage, id, log, events, synced, settings, clock, listener);
-      events.bind(parts.commits);
+              storage, id, settings.logs(), settings.durability(), false, clock, events, _ -> {});
+      log = opener.openForCopy(hasLog);
+      parts = new StoreParts(storage, id, log, events, settings, clock, listener);
       parts.state.becomeReadOnly(
           reason.detail()
               + (log.plan().isDamaged()
                   ? " The copy lacks commits, because its log is missing or a file is damaged."
                   : ""));
-      parts.recover(0, null, reason, listener);
+      new StoreRecovery(parts, null).run(0, reason);
       return new MvccStore(parts, () -> null);
     } catch (RuntimeException | Error e) {
       try (storage;
@@ -174,7 +164,6 @@ public final class MvccStoreFactory {
     StoreId id =
         meta.openOrCreate(
             requireNonNullElse(loss.formerStoreId(), idOfNewStore), StoreFormat.lowest(isReplica));
-    String lostMetadata = loss.ofMetadata();
     if (isReplica && !settings.acceptDataLoss()) {
       loss.requireNoLoss(); // the node takes a copy from another
     }
@@ -199,12 +188,11 @@ public final class MvccStoreFactory {
                 clock,
                 events,
                 events::harmlessDamage)
-            .open(syncedRevision, left, lostMetadata, unwritable == null);
+            .open(syncedRevision, left, unwritable == null);
     StoreParts parts = null;
     try {
-      parts = new StoreParts(storage, id, log, events, synced, settings, clock, listener);
-      events.bind(parts.commits);
-      parts.recover(syncedRevision, left, unwritable, listener);
+      parts = new StoreParts(storage, id, log, events, settings, clock, listener);
+      new StoreRecovery(parts, left).run(syncedRevision, unwritable);
       return new MvccStore(parts, unwritable == null ? parts::reopenState : () -> left);
     } catch (RuntimeException | Error e) {
       try (OpenedLog _ = log;

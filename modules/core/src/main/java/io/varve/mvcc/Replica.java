@@ -1,20 +1,10 @@
 package io.varve.mvcc;
 
-import io.varve.commit.CommitPipeline;
-import io.varve.commit.RevisionAllocator;
-import io.varve.commit.StoreStateMachine;
-import io.varve.commit.Watermarks;
-import io.varve.log.CommitLog;
 import io.varve.log.LogRecord;
-import io.varve.memtable.MemTables;
 import io.varve.model.Revision;
-import io.varve.mvcc.holds.RevisionHolds;
-import io.varve.mvcc.read.CommitTimes;
 import io.varve.mvcc.read.SnapshotRegistry;
-import io.varve.mvcc.schema.StoreMeta;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,55 +14,27 @@ import org.jspecify.annotations.Nullable;
  * at a time unless a method says otherwise.
  */
 public final class Replica {
-  private final MvccSettings settings;
-  private final StoreMeta meta;
-  private final CommitLog log;
-  private final ReentrantLock commitLock;
-  private final StoreStateMachine state;
-  private final Watermarks watermarks;
-  private final RevisionAllocator revisions;
-  private final MemTables memTables;
-  private final CommitPipeline commits;
-  private final CommitApplier applier;
-  private final SnapshotRegistry registry;
-  private final RevisionHolds holds;
-  private final RetentionManager retention;
-  private final MaintenanceCoordinator maintenance;
-  private final CommitTimes times;
+  private final StoreParts parts;
 
   Replica(StoreParts parts) {
-    this.settings = parts.settings;
-    this.meta = parts.meta;
-    this.log = parts.openedLog.log();
-    this.commitLock = parts.commitLock;
-    this.state = parts.state;
-    this.watermarks = parts.watermarks;
-    this.revisions = parts.revisions;
-    this.memTables = parts.memTables;
-    this.commits = parts.commits;
-    this.applier = parts.applier;
-    this.registry = parts.registry;
-    this.holds = parts.holds;
-    this.retention = parts.retention;
-    this.maintenance = parts.maintenance;
-    this.times = parts.times;
+    this.parts = parts;
   }
 
   /** The newest revision that this store has applied. Thread-safe. */
   public Revision applied() {
-    return new Revision(watermarks.visible());
+    return new Revision(parts.watermarks.visible());
   }
 
   /**
    * The revision up to which everything is in SST files, and survives a power failure. Thread-safe.
    */
   public Revision flushed() {
-    return new Revision(maintenance.flushed());
+    return new Revision(parts.maintenance.flushed());
   }
 
   /** Whether a flush has failed on a corrupt file, so that the memtables will fill up. */
   public boolean isFlushBlocked() {
-    return maintenance.isFlushBlocked();
+    return parts.maintenance.isFlushBlocked();
   }
 
   /**
@@ -83,31 +45,29 @@ public final class Replica {
    *     STORE_UNAVAILABLE} if the store is closed or waits to be reopened
    */
   public void apply(List<? extends LogRecord> records) {
-    state.requireNotClosed();
-    if (state.needsReopening()) {
-      state.requireLive();
+    parts.state.requireNotClosed();
+    if (parts.state.needsReopening()) {
+      parts.state.requireLive();
     }
     // First, so that the memtables do not grow while flushes fail.
-    if (memTables.view().bytes() >= settings.limits().memTables().maxBytes()) {
-      var _ = maintenance.flush();
+    if (parts.memTables.view().bytes() >= parts.settings.limits().memTables().maxBytes()) {
+      var _ = parts.maintenance.flush();
     }
     List<SnapshotRegistry.Lease> guards = new ArrayList<>();
     try {
       List<LogRecord> own =
-          records.stream().map(logged -> holds.localize(logged, guards::add)).toList();
-      var _ = log.local().write(own);
-      own.forEach(this::applyLogged);
+          records.stream().map(logged -> parts.holds.localize(logged, guards::add)).toList();
+      var _ = parts.log.local().write(own);
+      for (LogRecord logged : own) {
+        parts.watermarks.markDurable(logged.revision());
+        parts.apply(logged);
+      }
     } catch (RuntimeException | Error e) {
-      commits.becomeReadOnly("Storing the commits of the leader failed.", e);
+      parts.commits.becomeReadOnly("Storing the commits of the leader failed.", e);
       throw e;
     }
     guards.forEach(SnapshotRegistry.Lease::close); // after a failure, the log may have the tags
-    commits.afterApply();
-  }
-
-  private void applyLogged(LogRecord logged) {
-    watermarks.markDurable(logged.revision());
-    applier.apply(logged);
+    parts.commits.afterApply();
   }
 
   /**
@@ -115,16 +75,17 @@ public final class Replica {
    * the store is not a follower.
    */
   public boolean lead() {
-    commitLock.lock();
+    parts.commitLock.lock();
     try {
-      long applied = watermarks.visible();
-      long lastAssigned = Math.max(revisions.lastAssigned(), applied);
+      long applied = parts.watermarks.visible();
+      long lastAssigned = Math.max(parts.revisions.lastAssigned(), applied);
       // After a loss of the log, the time index can be ahead, and would alter earlier times.
-      long lastTimeMs = Math.max(log.bounds().lastTimeMs(), times.timeOf(applied).toEpochMilli());
-      revisions.startAt(lastAssigned, applied, lastTimeMs);
-      return state.lead();
+      long lastTimeMs =
+          Math.max(parts.log.bounds().lastTimeMs(), parts.times.timeOf(applied).toEpochMilli());
+      parts.revisions.startAt(lastAssigned, applied, lastTimeMs);
+      return parts.state.lead();
     } finally {
-      commitLock.unlock();
+      parts.commitLock.unlock();
     }
   }
 
@@ -133,9 +94,9 @@ public final class Replica {
    * cluster; used while the store leads.
    */
   public void initializeLeader() {
-    retention.giveUp(0); // it was asked for while another store led
-    retention.applySettings();
-    var _ = holds.expireOverdue();
+    parts.retention.giveUpHistory(0); // it was asked for while another store led
+    parts.retention.applySettings();
+    var _ = parts.holds.expireOverdue();
   }
 
   /**
@@ -146,7 +107,8 @@ public final class Replica {
    * @param atMost the {@link #oldestRead} of the other stores
    */
   public void raiseSafePoint(long atMost) {
-    retention.raiseCutoffs(Math.min(registry.oldestReader(), atMost), maintenance.flushed());
+    parts.retention.raiseCutoffs(
+        Math.min(parts.registry.oldestReader(), atMost), parts.maintenance.flushed());
   }
 
   /**
@@ -154,8 +116,8 @@ public final class Replica {
    * Thread-safe.
    */
   public long oldestRead() {
-    long newest = watermarks.visible(); // first: a reader that comes later has at least this
-    return Math.min(newest, registry.oldestReader());
+    long newest = parts.watermarks.visible(); // first: a reader that comes later has at least this
+    return Math.min(newest, parts.registry.oldestReader());
   }
 
   /**
@@ -163,13 +125,13 @@ public final class Replica {
    * that time is pruned. All stores with the same history return the same time. Thread-safe.
    */
   public long timeMsOf(long revision) {
-    state.requireNotClosed();
-    return times.exactTimeMsOf(revision);
+    parts.state.requireNotClosed();
+    return parts.times.exactTimeMsOf(revision);
   }
 
   /** The position that {@link #storePosition} noted last, or null. */
   public byte @Nullable [] position() {
-    return meta.position();
+    return parts.meta.position();
   }
 
   /**
@@ -177,11 +139,11 @@ public final class Replica {
    * includes the position. The store must have flushed everything before the position. Thread-safe.
    */
   public void storePosition(byte[] position) {
-    meta.writePosition(position);
+    parts.meta.writePosition(position);
   }
 
   /** Deletes the position, on stable storage, because the store is no longer part of a cluster. */
   public void deletePosition() {
-    meta.deletePosition();
+    parts.meta.deletePosition();
   }
 }

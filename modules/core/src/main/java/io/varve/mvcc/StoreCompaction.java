@@ -1,30 +1,13 @@
 package io.varve.mvcc;
 
-import io.varve.commit.StoreStateMachine;
 import io.varve.model.api.StoreException;
-import io.varve.mvcc.expiry.ExpiryTable;
-import io.varve.mvcc.idempotency.IdempotencyTable;
-import io.varve.mvcc.prune.GarbageCompactor;
-import io.varve.storage.StorageService;
 
 /** Compacts the SST files of one open store. Thread-safe. */
 public final class StoreCompaction {
-  private final StoreStateMachine state;
-  private final StorageService storage;
-  private final IdempotencyTable idempotency;
-  private final ExpiryTable expiries;
-  private final GarbageCompactor garbage;
-
-  private final MaintenanceCoordinator maintenance;
+  private final StoreParts parts;
 
   StoreCompaction(StoreParts parts) {
-    this.state = parts.state;
-    this.storage = parts.storage;
-    this.idempotency = parts.idempotency;
-    this.expiries = parts.expiries;
-    this.garbage = parts.garbage;
-
-    this.maintenance = parts.maintenance;
+    this.parts = parts;
   }
 
   /**
@@ -32,7 +15,7 @@ public final class StoreCompaction {
    * store closes meanwhile.
    */
   public void compact() {
-    compacting(garbage::compactAll);
+    compacting(parts.garbage::compactAll);
   }
 
   /**
@@ -40,17 +23,17 @@ public final class StoreCompaction {
    * Called by one thread at a time.
    */
   public void allowPostponedCompaction(boolean allowed) {
-    maintenance.allowPostponedCompaction(allowed);
+    parts.maintenance.allowPostponedCompaction(allowed);
   }
 
   /** Sets by how many bytes the store may grow before it gives up history. */
   public void setHeadroomBytes(long bytes) {
-    garbage.setHeadroomBytes(bytes);
+    parts.garbage.setHeadroomBytes(bytes);
   }
 
   /** Whether {@link #compactGarbage} would do anything. */
   public boolean isWorthCompacting(long freeBytes) {
-    return state.isLive() && garbage.isWorthCompacting(freeBytes);
+    return parts.state.isLive() && parts.garbage.isWorthCompacting(freeBytes);
   }
 
   /**
@@ -59,29 +42,29 @@ public final class StoreCompaction {
    * files afterwards.
    */
   public long compactGarbage(long freeBytes) {
-    compacting(() -> garbage.compact(freeBytes));
-    return storage.stats().totalSstBytes();
+    compacting(() -> parts.garbage.compact(freeBytes));
+    return parts.storage.stats().totalSstBytes();
   }
 
   private void compacting(Runnable compaction) {
-    state.requireLive();
+    parts.state.requireLive();
     try {
       compaction.run();
     } catch (StoreException e) {
-      state.requireNotClosed();
+      parts.state.requireNotClosed();
       throw e;
     }
   }
 
   /** Bytes of the idempotency records and expiries that were removed since the store was opened. */
   public long removedMetaBytes() {
-    return idempotency.expiredBytes() + expiries.removedBytes();
+    return parts.idempotency.expiredBytes() + parts.expiries.removedBytes();
   }
 
   /**
    * Returns the bytes of the finished jobs that flushes have deleted since the store was opened.
    */
   public long finishedJobBytes() {
-    return garbage.finishedJobBytes();
+    return parts.garbage.finishedJobBytes();
   }
 }

@@ -1,38 +1,24 @@
 package io.varve.mvcc;
 
-import io.varve.commit.StoreStateMachine;
 import io.varve.memtable.MemTableView;
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.mvcc.expiry.Expiry;
-import io.varve.mvcc.expiry.ExpiryTable;
 import io.varve.mvcc.idempotency.IdempotencyDrop;
-import io.varve.mvcc.idempotency.IdempotencyTable;
 import io.varve.mvcc.read.LatestVersionCheck;
 import io.varve.mvcc.read.Snapshot;
-import io.varve.mvcc.read.SnapshotManager;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 
 /** Lists and removes the expired items of one open store. Thread-safe. */
 public final class StoreExpiries {
-  private final StoreStateMachine state;
-  private final IdempotencyTable idempotency;
   private final IdempotencyDrop drop;
-  private final ExpiryTable expiries;
-  private final SnapshotManager snapshots;
-  private final LogSyncer logSync;
   private final StoreParts parts;
 
   StoreExpiries(StoreParts parts) {
-    this.state = parts.state;
-    this.idempotency = parts.idempotency;
-    this.drop = new IdempotencyDrop(idempotency, parts.clock);
-    this.expiries = parts.expiries;
-    this.snapshots = parts.snapshots;
-    this.logSync = parts.logSync;
+    this.drop = new IdempotencyDrop(parts.idempotency, parts.clock);
     this.parts = parts;
   }
 
@@ -41,7 +27,7 @@ public final class StoreExpiries {
    * accepts no writes.
    */
   public int expireIdempotencyRecords() {
-    return state.isLive() ? idempotency.expireOverdue() : 0;
+    return parts.state.isLive() ? parts.idempotency.expireOverdue() : 0;
   }
 
   /** Asks for a flush if {@link MemTableView#hasOverdueRuns}. */
@@ -58,7 +44,7 @@ public final class StoreExpiries {
 
   /** Calls {@link IdempotencyDrop#resume}, unless the store is not serving. */
   public long continueDrop(Predicate<byte[]> mayDrop, int maxSteps) {
-    return state.isLive() ? drop.resume(mayDrop, maxSteps) : 0;
+    return parts.state.isLive() ? drop.resume(mayDrop, maxSteps) : 0;
   }
 
   /**
@@ -66,7 +52,7 @@ public final class StoreExpiries {
    * while the store accepts no writes.
    */
   public List<Expiry> expired(int limit, Predicate<Expiry> wanted) {
-    return state.isOpen() ? expiries.due(limit, wanted) : List.of();
+    return parts.state.isOpen() ? parts.expiries.due(limit, wanted) : List.of();
   }
 
   /**
@@ -75,11 +61,11 @@ public final class StoreExpiries {
    * and returns how many were forgotten.
    */
   public int forgetReplaced(int limit, Predicate<Expiry> wanted) {
-    List<Expiry> due = state.isLive() ? expiries.due(limit, wanted) : List.of();
+    List<Expiry> due = parts.state.isLive() ? parts.expiries.due(limit, wanted) : List.of();
     if (due.isEmpty()) {
       return 0;
     }
-    try (Snapshot now = snapshots.newest();
+    try (Snapshot now = parts.snapshots.newest();
         LatestVersionCheck versions = now.checkVersions(KeyRange.ALL)) {
       List<Expiry> replaced = due.stream().filter(versions::isReplaced).toList();
       if (!replaced.isEmpty()) {
@@ -94,7 +80,7 @@ public final class StoreExpiries {
    * crash can make them the newest again.
    */
   public void forgetExpired(List<Expiry> done, Revision revision) {
-    logSync.sync(revision.value());
-    expiries.remove(done);
+    parts.logSync.sync(revision.value());
+    parts.expiries.remove(done);
   }
 }

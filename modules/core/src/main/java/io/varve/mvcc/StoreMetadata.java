@@ -1,17 +1,12 @@
 package io.varve.mvcc;
 
 import io.varve.commit.MetadataChange;
-import io.varve.commit.MetadataLog;
-import io.varve.commit.StoreStateMachine;
 import io.varve.log.LogRecord;
 import io.varve.log.codec.MirroredRangeCodec;
 import io.varve.model.MirroredRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreId;
-import io.varve.mvcc.mirror.MirroredRangeTable;
-import io.varve.mvcc.schema.SecretTable;
 import io.varve.mvcc.schema.ServerFeatures;
-import io.varve.mvcc.schema.StoreMeta;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,20 +15,10 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class StoreMetadata {
-  private final StoreStateMachine state;
-  private final StoreMeta meta;
-  private final MirroredRangeTable mirroredRanges;
-  private final SecretTable secrets;
-  private final MetadataLog metadataLog;
-  private final MaintenanceCoordinator maintenance;
+  private final StoreParts parts;
 
   StoreMetadata(StoreParts parts) {
-    this.state = parts.state;
-    this.meta = parts.meta;
-    this.mirroredRanges = parts.mirroredRanges;
-    this.secrets = parts.secrets;
-    this.metadataLog = parts.metadataLog;
-    this.maintenance = parts.maintenance;
+    this.parts = parts;
   }
 
   /**
@@ -41,12 +26,12 @@ public final class StoreMetadata {
    * lineage id.
    */
   public StoreId lineageId() {
-    return meta.lineageId();
+    return parts.meta.lineageId();
   }
 
   /** The revision that the last restore brought back, or null if the store was never restored. */
   public @Nullable Revision restoredRevision() {
-    return meta.restoredRevision();
+    return parts.meta.restoredRevision();
   }
 
   /**
@@ -54,27 +39,27 @@ public final class StoreMetadata {
    * secret yet, {@code ifNone} becomes the secret.
    */
   public byte[] secret(byte[] ifNone) {
-    byte[] secret = secrets.get();
-    return secret == null ? maintenance.betweenSteps(() -> createSecret(ifNone)) : secret;
+    byte[] secret = parts.secrets.get();
+    return secret == null ? parts.maintenance.betweenSteps(() -> createSecret(ifNone)) : secret;
   }
 
   private byte[] createSecret(byte[] ifNone) {
-    state.requireNotClosed();
-    byte[] secret = secrets.get();
-    if (secret == null && state.isOpen()) {
-      secrets.create(ifNone, metadataLog);
+    parts.state.requireNotClosed();
+    byte[] secret = parts.secrets.get();
+    if (secret == null && parts.state.isOpen()) {
+      parts.secrets.create(ifNone, parts.metadataLog);
     }
     return secret == null ? ifNone : secret;
   }
 
   /** Records the features of the server that has opened this store; durable when this returns. */
   public void recordServerFeatures(List<String> features) {
-    new ServerFeatures(meta.storage()).record(features);
+    new ServerFeatures(parts.storage).record(features);
   }
 
   /** The mirrored ranges as of the last ordered or applied record, visible or not. */
   public List<MirroredRange> mirroredRanges() {
-    return mirroredRanges.ranges();
+    return parts.mirroredRanges.ranges();
   }
 
   /**
@@ -84,7 +69,7 @@ public final class StoreMetadata {
    */
   public void writeMirroredRanges(List<MirroredRange> ranges, @Nullable String resetMirror) {
     var _ =
-        metadataLog.write(
+        parts.metadataLog.write(
             MetadataChange.withExtraBytes(
                 MirroredRangeCodec.encode(ranges).length,
                 (revision, previous, timeMs) ->

@@ -8,17 +8,13 @@ import io.varve.commit.RevisionAllocator;
 import io.varve.commit.StoreStateMachine;
 import io.varve.commit.Watermarks;
 import io.varve.log.CommitLog;
+import io.varve.log.LogRecord;
 import io.varve.log.LogReplication;
 import io.varve.memtable.MemTable;
-import io.varve.memtable.MemTableView;
 import io.varve.memtable.MemTables;
-import io.varve.model.Revision;
 import io.varve.model.StoreId;
 import io.varve.model.api.Durability;
-import io.varve.model.api.StoreException;
 import io.varve.model.history.SafePoints;
-import io.varve.model.status.StorageStats;
-import io.varve.model.status.StoreStatus;
 import io.varve.mvcc.cache.ReadCache;
 import io.varve.mvcc.coordination.CoordinationTable;
 import io.varve.mvcc.erasure.ErasureTable;
@@ -43,15 +39,14 @@ import io.varve.mvcc.prune.RetentionTable;
 import io.varve.mvcc.read.CommitReader;
 import io.varve.mvcc.read.CommitTimes;
 import io.varve.mvcc.read.LogPins;
-import io.varve.mvcc.read.RevisionLookup;
 import io.varve.mvcc.read.SnapshotManager;
 import io.varve.mvcc.read.SnapshotRegistry;
 import io.varve.mvcc.read.UnchangedKeysCheck;
+import io.varve.mvcc.read.VersionReader;
 import io.varve.mvcc.recovery.OpenedLog;
 import io.varve.mvcc.recovery.ReopenState;
 import io.varve.mvcc.recovery.SyncedRevisionFile;
 import io.varve.mvcc.schema.AuthorTable;
-import io.varve.mvcc.schema.ClockErrorTable;
 import io.varve.mvcc.schema.LostRevisionTable;
 import io.varve.mvcc.schema.SecretTable;
 import io.varve.mvcc.schema.StoreFormat;
@@ -61,13 +56,10 @@ import io.varve.mvcc.schema.VersionTables;
 import io.varve.mvcc.table.Table;
 import io.varve.storage.ReadOnlyStorage;
 import io.varve.storage.StorageService;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of one open store, wired together. Only the classes that make up {@link MvccStore} read
@@ -83,7 +75,9 @@ final class StoreParts {
   final InstantSource clock;
   final StorageService storage;
   final ReadOnlyStorage readOnlyStorage;
+  final MvccListener listener;
   final OpenedLog openedLog;
+  final CommitLog log;
   final SyncedRevisionFile syncedFile;
 
   final VersionTables tables;
@@ -97,13 +91,13 @@ final class StoreParts {
   final ErasureTable erasures;
   final SecretTable secrets;
 
-  /** The tables that a start recovers, in order. */
-  final List<Table> recovered;
+  /** The tables that commits, flushes, prunes and the start walk, in order. */
+  final List<Table> sideTables;
 
   final MemTables memTables;
   final ReadCache cache;
   final SnapshotRegistry registry;
-  final RevisionLookup lookup;
+  final VersionReader reader;
   final SnapshotManager snapshots;
   final CommitReader commitReader;
 
@@ -112,9 +106,10 @@ final class StoreParts {
   final LogSyncer logSync;
   final MetadataLog metadataLog;
   final RevisionHolds holds;
-  final CommitApplier applier;
+  final CommitObserver observer;
 
-  final RetentionManager retention;
+  final StoreRetention retention;
+  final PruneProgress pruneProgress;
   final CommitTimes times;
   final GarbageCompactor garbage;
 
@@ -122,13 +117,12 @@ final class StoreParts {
 
   final RetentionTable logged;
 
-  /** Wires a store, which is not usable before {@link #recover}. */
+  /** Wires a store, which is not usable before its {@link StoreRecovery}. */
   StoreParts(
       StorageService storage,
       StoreId storeId,
       OpenedLog openedLog,
       LogEventForwarder events,
-      SyncedRevisionFile syncedFile,
       MvccSettings settings,
       InstantSource clock,
       MvccListener listener) {
@@ -138,8 +132,9 @@ final class StoreParts {
     this.storage = storage;
     this.readOnlyStorage = new ReadOnlyStorage(storage);
     this.openedLog = openedLog;
-    this.syncedFile = syncedFile;
-    CommitLog commitLog = openedLog.log();
+    this.log = openedLog.log();
+    this.listener = listener;
+    this.syncedFile = new SyncedRevisionFile(settings.directory(), storeId);
 
     CommitClock commitClock = new CommitClock();
     meta = new StoreMeta(storage);
@@ -156,7 +151,7 @@ final class StoreParts {
     logged = new RetentionTable(storage, watermarks);
     var flushedHolds = new HoldTable(storage);
     // A loss is recorded before any table builds on the revisions that follow it.
-    List<Table> sideTables =
+    sideTables =
         List.of(
             lost,
             new TimeIndex(storage),
@@ -176,30 +171,29 @@ final class StoreParts {
     revisions =
         new RevisionAllocator(
             commitLock, reservation(meta, settings), clock, settings.revisionBlock());
-    registry = new SnapshotRegistry(new UnchangedKeysCheck(commitLog)::noneBetween);
+    registry = new SnapshotRegistry(new UnchangedKeysCheck(log)::noneBetween);
     times = new CommitTimes(memTables, watermarks, new TimeIndex(storage));
     cache = new ReadCache(settings.limits().cache());
     LogPins pins = new LogPins(clock);
     tables = new VersionTables(storage);
-    lookup = new RevisionLookup(watermarks, lost, times, new ClockErrorTable(storage), clock);
-    snapshots =
-        new SnapshotManager(
-            tables, memTables, cache, registry, watermarks, revisions, state, lookup);
+    reader = new VersionReader(memTables, cache, tables, times);
+    snapshots = new SnapshotManager(reader, registry, revisions, state, lost, clock);
     commitReader =
-        new CommitReader(memTables, commitLog, events::damagedUpTo, watermarks, snapshots, pins);
+        new CommitReader(memTables, log, events::damagedUpTo, watermarks, snapshots, pins);
 
-    CommitObserver observer = new StoreCommitObserver(snapshots, sideTables, commitClock, listener);
+    observer = new StoreCommitObserver(snapshots, sideTables, commitClock, listener);
     commits =
         new CommitPipeline(
             commitLock,
             memTables,
             settings.limits().memTables(),
             revisions,
-            commitLog,
+            log,
             watermarks,
             state,
             observer);
-    logSync = new LogSyncer(commitLog, syncedFile, watermarks, state, commits);
+    events.bind(commits);
+    logSync = new LogSyncer(log, syncedFile, watermarks, state, commits);
     metadataLog = new MetadataLog(commits, logSync::sync, settings.isReplica());
     holds =
         new RevisionHolds(
@@ -211,15 +205,10 @@ final class StoreParts {
             state,
             clock,
             settings.limits().holds());
-    applier = new CommitApplier(commitLock, memTables, observer, holds, watermarks);
 
     var safePoint = new PruneSafePoint(storage, registry, () -> logged.inForce().policy());
-    PruneProgress pruneProgress = new PruneProgress(storage);
-    retention =
-        new RetentionManager(
-            settings, logged, metadataLog, holds, times, safePoint, pruneProgress, clock);
-    // These two may log changes, and nothing is pruned before the last has recovered.
-    recovered = Stream.concat(sideTables.stream(), Stream.of(holds, retention)).toList();
+    pruneProgress = new PruneProgress(storage);
+    retention = new StoreRetention(this);
     var changes = new ChangeIndex(storage);
     garbage =
         new GarbageCompactor(
@@ -249,20 +238,20 @@ final class StoreParts {
             settings.history().temporaryKeys());
     var trimmer =
         new LogTrimmer(
-            commitLog,
+            log,
             settings.history().log(),
             pins,
             holds::lowestFrom,
             storeId,
             settings.logs().backup());
-    var collector = new Pruner(step, memTables, pruneProgress, changes, trimmer, lost, sideTables);
+    var pruner = new Pruner(step, memTables, pruneProgress, changes, trimmer, lost, sideTables);
     maintenance =
         new MaintenanceCoordinator(
             flusher,
-            collector,
+            pruner,
             retention,
             state,
-            commitLog,
+            log,
             logSync,
             commits,
             new CompactionPostponement(storage));
@@ -285,41 +274,22 @@ final class StoreParts {
   }
 
   /**
-   * Recovers the state from the files, and from the state that the previous instance of the store
-   * has passed on.
-   *
-   * @param synced the revision in the file SYNCED
-   * @param unwritable why no file may be changed, or null if files may be changed
+   * Applies a record of the log and makes it visible. Stores that apply the same log hold the same
+   * data. At startup, a store applies the records that are not flushed. A follower also applies the
+   * records of its leader. Called by one thread at a time.
    */
-  void recover(
-      long synced,
-      @Nullable ReopenState before,
-      @Nullable StoreException unwritable,
-      MvccListener listener) {
-    // A log that is only read is not synced again; the file SYNCED says how much of it was.
-    watermarks.markDurable(Math.min(synced, openedLog.log().bounds().last()));
-    LogReplay replay =
-        new LogReplay(
-            openedLog,
-            before,
-            applier,
-            memTables,
-            watermarks,
-            state,
-            maintenance,
-            settings.limits().memTables());
-    StoreRecovery recovery = new StoreRecovery(this, replay);
-    if (unwritable == null) {
-      recovery.recover();
-      if (state.isLive()) {
-        // The clocks of a cluster's nodes may differ by ten seconds.
-        lookup.checkClock(
-            openedLog.log().bounds().lastTimeMs(),
-            Duration.ofSeconds(settings.isReplica() ? 10 : 1));
-      }
-    } else {
-      recovery.recoverReadOnly(unwritable, listener);
+  void apply(LogRecord logged) {
+    commitLock.lock();
+    try {
+      memTables.apply(logged);
+      observer.ordered(logged);
+    } finally {
+      commitLock.unlock();
     }
+    if (logged instanceof LogRecord.HoldChange change) {
+      holds.replay(change);
+    }
+    watermarks.publish(logged.revision());
   }
 
   /** Returns the state that this store passes on to the store that replaces it. */
@@ -330,39 +300,5 @@ final class StoreParts {
             : List.of();
     return new ReopenState(
         storeId, watermarks.durable(), revisions.lastAssigned(), watermarks.visible(), unflushed);
-  }
-
-  Replica replica() {
-    if (!settings.isReplica()) {
-      throw new IllegalStateException(
-          "The store is standalone; only the store of a cluster node has a replica.");
-    }
-    return new Replica(this);
-  }
-
-  StoreStatus status(StorageStats engine) {
-    MemTableView view = memTables.view();
-    long visible = watermarks.visible();
-    return new StoreStatus(
-        state.state(),
-        state.reason(),
-        new StoreStatus.Revisions(
-            new Revision(visible),
-            new Revision(watermarks.durable()),
-            new Revision(maintenance.flushed()),
-            new Revision(registry.highestSafePoint()),
-            lost.ranges()),
-        new StoreStatus.Unflushed(
-            view.bytes(),
-            view.unflushed().stream().mapToLong(MemTable::versions).sum(),
-            view.oldestCommitMs()),
-        new StoreStatus.Snapshots(
-            registry.size(),
-            new Revision(registry.oldest(visible)),
-            registry.oldestReaderAgeNanos(),
-            holds.count()),
-        revisions.clockStepsBack(),
-        openedLog.log().bytes(),
-        engine);
   }
 }

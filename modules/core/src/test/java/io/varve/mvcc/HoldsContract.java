@@ -530,10 +530,9 @@ abstract class HoldsContract extends CrashFixture {
             clock,
             StoreId.of(2),
             MvccListener.NONE);
-    try (LogCursor records = store().commitLog().readAfter(0)) {
-      var applier = other.applier();
+    try (LogCursor records = store().parts.log.readAfter(0)) {
       for (LogRecord next = records.next(); next != null; next = records.next()) {
-        applier.apply(next);
+        other.parts.apply(next);
       }
 
       assertThat(other.holds().list()).isEqualTo(store().holds().list()).hasSize(2);

@@ -102,13 +102,13 @@ public final class StoreCommits {
   }
 
   public static CommitLog log(MvccStore store) {
-    return store.commitLog();
+    return store.parts.log;
   }
 
   /** The records of the log above {@code revision}, whatever they change. */
   public static List<LogRecord> logged(MvccStore store, long revision) {
     List<LogRecord> records = new ArrayList<>();
-    try (LogCursor cursor = store.commitLog().readAfter(revision)) {
+    try (LogCursor cursor = store.parts.log.readAfter(revision)) {
       for (LogRecord next = cursor.next(); next != null; next = cursor.next()) {
         records.add(next);
       }

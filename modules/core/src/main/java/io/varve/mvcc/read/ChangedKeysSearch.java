@@ -115,7 +115,7 @@ final class ChangedKeysSearch {
       if (otherTurn.getAsBoolean()) {
         return readWritten();
       }
-      rest = scan.step(rest, options, snapshot, scanned);
+      rest = scan.step(rest, options, snapshot, scanned, null);
     }
     return scanned.page(range);
   }
@@ -126,10 +126,10 @@ final class ChangedKeysSearch {
     boolean usesCursor = keys.size() >= MANY_KEYS && !options.reverse() && options.keysOnly();
     try (LatestVersionCheck cursor = usesCursor ? reader.checkVersions(range, snapshot) : null) {
       for (Key key : keys) {
-        if (changes.isFull()) {
+        Value value = cursor == null ? lookUp(key) : cursor.head(key);
+        if (!changes.take(key, written.lastChange(key), value)) {
           break;
         }
-        changes.add(key, written.lastChange(key), cursor == null ? lookUp(key) : cursor.head(key));
       }
     }
     return changes.page(range);

@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,13 +54,9 @@ final class TombstoneRunCache {
 
   private final MemTables memTables;
   private final int minKeys;
-  private final ReentrantLock lock = new ReentrantLock();
 
   /** The runs by their first key; they never overlap. Changed under the lock, read without it. */
   private final ConcurrentSkipListMap<Key, Run> runs = new ConcurrentSkipListMap<>();
-
-  @GuardedBy("lock")
-  private int count;
 
   TombstoneRunCache(MemTables memTables) {
     this(memTables, MIN_KEYS);
@@ -134,13 +129,10 @@ final class TombstoneRunCache {
     if (memTables.mayHavePut(range, snapshot)) {
       return;
     }
-    lock.lock();
-    try {
+    synchronized (this) {
       if (!memTables.mayHavePut(range, Math.max(checked, snapshot))) {
         add(from, to, snapshot, keys);
       }
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -152,16 +144,13 @@ final class TombstoneRunCache {
     Key from = range.first();
     Key to = range.end();
     if (from.length() <= MAX_KEY_BYTES && (to == null || to.length() <= MAX_KEY_BYTES)) {
-      lock.lock();
-      try {
+      synchronized (this) {
         add(from, to, revision, minKeys);
-      } finally {
-        lock.unlock();
       }
     }
   }
 
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private void add(Key givenFrom, @Nullable Key givenTo, long snapshot, long keys) {
     Key from = givenFrom;
     @Nullable Key to = givenTo;
@@ -181,7 +170,7 @@ final class TombstoneRunCache {
     if (last != null && last.getKey().compareTo(from) > 0 && reachesBeyond(last.getValue(), to)) {
       to = last.getKey();
     }
-    removeWithin(from, to);
+    (to == null ? runs.tailMap(from, true) : runs.subMap(from, to)).clear();
     merge(new Run(from, to, snapshot, keys));
   }
 
@@ -189,21 +178,13 @@ final class TombstoneRunCache {
     return to != null && (run.to == null || run.to.compareTo(to) > 0);
   }
 
-  @GuardedBy("lock")
-  private void removeWithin(Key from, @Nullable Key to) {
-    Map<Key, Run> within = to == null ? runs.tailMap(from, true) : runs.subMap(from, to);
-    for (Run run : List.copyOf(within.values())) {
-      remove(run);
-    }
-  }
-
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private void merge(Run added) {
     Run run = added;
     while (true) {
       Run left = endingAt(run.from);
       if (left != null && left.keys <= 2 * run.keys) {
-        remove(left);
+        runs.remove(left.from);
         run = joined(left, run);
         continue;
       }
@@ -211,13 +192,13 @@ final class TombstoneRunCache {
       if (right == null || right.keys > 2 * run.keys) {
         break;
       }
-      remove(right);
+      runs.remove(right.from);
       run = joined(run, right);
     }
-    if (count >= MAX_RUNS) {
-      remove(Collections.min(runs.values(), Comparator.comparingLong(Run::keys)));
+    if (runs.size() >= MAX_RUNS) {
+      runs.remove(Collections.min(runs.values(), Comparator.comparingLong(Run::keys)).from);
     }
-    put(run);
+    runs.put(run.from, run);
   }
 
   private static Run joined(Run left, Run right) {
@@ -225,51 +206,30 @@ final class TombstoneRunCache {
         left.from, right.to, Math.max(left.revision, right.revision), left.keys + right.keys);
   }
 
-  @GuardedBy("lock")
-  private void put(Run run) {
-    runs.put(run.from, run);
-    count++;
-  }
-
-  @GuardedBy("lock")
-  private void remove(Run run) {
-    runs.remove(run.from);
-    count--;
-  }
-
   /**
    * Splits the runs at keys that were put, which are live now; a large commit ends all runs that it
    * touches. Must be called after {@code writes} went into a memtable and before they become
    * visible.
    */
-  void written(List<Write> writes) {
-    lock.lock();
-    try {
-      if (count == 0) {
-        return;
+  synchronized void written(List<Write> writes) {
+    if (runs.isEmpty()) {
+      return;
+    }
+    if (writes instanceof SortedWrites sorted) {
+      if (sorted.summary().deletes() < sorted.size()) {
+        runs.values().removeIf(run -> !sorted.in(new KeyRange(run.from, run.to)).isEmpty());
       }
-      if (writes instanceof SortedWrites sorted) {
-        if (sorted.summary().deletes() < sorted.size()) {
-          for (Run run : runs.values()) {
-            if (!sorted.in(new KeyRange(run.from, run.to)).isEmpty()) {
-              remove(run);
-            }
-          }
-        }
-        return;
+      return;
+    }
+    Key lowest = runs.firstKey();
+    Key bound = runs.lastEntry().getValue().to;
+    for (int i = 0; i < writes.size(); i++) {
+      Key key = writes.get(i).key();
+      if (writes.get(i).value() != null
+          && key.compareTo(lowest) >= 0
+          && (bound == null || key.compareTo(bound) < 0)) {
+        splitAt(key);
       }
-      Key lowest = runs.firstKey();
-      Key bound = runs.lastEntry().getValue().to;
-      for (int i = 0; i < writes.size(); i++) {
-        Key key = writes.get(i).key();
-        if (writes.get(i).value() != null
-            && key.compareTo(lowest) >= 0
-            && (bound == null || key.compareTo(bound) < 0)) {
-          splitAt(key);
-        }
-      }
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -278,23 +238,23 @@ final class TombstoneRunCache {
    * each part is assumed to have half of the keys. A run that is refilled with live keys therefore
    * eventually disappears.
    */
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private void splitAt(Key key) {
     Run run = containing(key);
     if (run == null) {
       return;
     }
-    remove(run);
+    runs.remove(run.from);
     long half = run.keys / 2;
     if (half < minKeys) {
       return;
     }
     if (run.from.compareTo(key) < 0) {
-      put(new Run(run.from, key, run.revision, half));
+      runs.put(run.from, new Run(run.from, key, run.revision, half));
     }
     Key next = key.successor();
-    if ((run.to == null || next.compareTo(run.to) < 0) && count < MAX_RUNS) {
-      put(new Run(next, run.to, run.revision, half));
+    if ((run.to == null || next.compareTo(run.to) < 0) && runs.size() < MAX_RUNS) {
+      runs.put(next, new Run(next, run.to, run.revision, half));
     }
   }
 

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Reads single keys: the memtables first, then the read cache, then the tables. Thread-safe. */
-record VersionReader(
+public record VersionReader(
     MemTables memTables, ReadCache cache, VersionTables tables, CommitTimes times) {
   /** The entry of {@code key} at {@code snapshot}, which the caller has registered, or null. */
   @Nullable Entry get(Key key, long snapshot) {
@@ -85,12 +85,12 @@ record VersionReader(
   }
 
   /** Whether the newest version of a key, or its absence, is known without the tables. */
-  boolean isInMemory(Key key, boolean needsValue) {
+  public boolean isInMemory(Key key, boolean needsValue) {
     return cache.contains(key, needsValue) || memTables.view().hasVersion(key);
   }
 
   /** Tries to bring the current row of a key into the cache, in the background. */
-  CompletableFuture<?> prefetch(Key key) {
+  public CompletableFuture<?> prefetch(Key key) {
     int stamp = cache.stamp(key);
     if (memTables.view().mayChange(key)) {
       return CompletableFuture.completedFuture(null);

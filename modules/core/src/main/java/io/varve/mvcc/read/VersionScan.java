@@ -50,8 +50,8 @@ record VersionScan(
 
   /** The next page of {@code range} at {@code snapshot}, which the caller has registered. */
   ScanPage page(KeyRange range, ScanOptions options, long snapshot) {
-    Page page = new Page(options, renewals(), tombstoneRun(range, options, snapshot), filter);
-    var _ = scan(page.run.first(range), options, snapshot, page);
+    Page page = new Page(options);
+    var _ = scanLive(range, options, snapshot, page);
     // The rest does not begin at the next live key: a transaction has read all that is before it.
     return new ScanPage(
         List.copyOf(page.entries),
@@ -60,8 +60,8 @@ record VersionScan(
 
   /** Counts the first {@code limit} keys of {@code range}. */
   KeyCount count(KeyRange range, long limit, long snapshot) {
-    Count count = new Count(limit, tombstoneRun(range, KEYS, snapshot), filter);
-    KeyRange rest = scan(count.run.first(range), KEYS, snapshot, count);
+    Count count = new Count(limit);
+    KeyRange rest = scanLive(range, KEYS, snapshot, count);
     return new KeyCount(count.keys, rest);
   }
 
@@ -94,7 +94,7 @@ record VersionScan(
     Changes changes = new Changes(KEYS, renewals(), since);
     KeyRange rest = range;
     while (rest != null && !rest.isEmpty() && changes.found.isEmpty()) {
-      rest = step(rest, KEYS, snapshot, changes);
+      rest = step(rest, KEYS, snapshot, changes, null);
     }
     return !changes.found.isEmpty();
   }
@@ -105,18 +105,19 @@ record VersionScan(
    * {@code expected}.
    */
   boolean cacheTombstoneRuns(KeyRange range, long snapshot, int maxLive, long expected) {
-    Count count = new Count(maxLive, tombstoneRun(range, KEYS, snapshot), filter);
-    KeyRange rest = count.run.first(range);
+    Count count = new Count(maxLive);
+    var run = new TombstoneRun(deleted, range, false, snapshot);
+    KeyRange rest = run.first(range);
     for (long steps = 2 + 2 * expected / STEP_KEYS;
         steps > 0 && rest != null && !rest.isEmpty() && !count.isFull();
         steps--) {
-      rest = step(rest, KEYS, snapshot, count);
+      rest = step(rest, KEYS, snapshot, count, run);
     }
     if (rest == null || rest.isEmpty()) {
       return true;
     }
     if (!count.isFull() && rest.start() != null) {
-      count.run.endsBefore(rest.start());
+      run.endsBefore(rest.start());
     }
     return false;
   }
@@ -125,44 +126,50 @@ record VersionScan(
     return new TtlRenewalResolver(memTables, tables.storage());
   }
 
-  private TombstoneRun tombstoneRun(KeyRange range, ScanOptions options, long snapshot) {
-    return new TombstoneRun(deleted, range, options.reverse(), snapshot);
-  }
-
-  /** Passes keys to {@code pass} until it is full. Returns what is left of the range, or null. */
-  private @Nullable KeyRange scan(
+  /**
+   * Passes live keys to {@code pass} until it is full. Returns what is left of the range, or null.
+   */
+  private @Nullable KeyRange scanLive(
       KeyRange range, ScanOptions options, long snapshot, Visitor pass) {
-    KeyRange rest = range;
+    var run = new TombstoneRun(deleted, range, options.reverse(), snapshot);
+    KeyRange rest = run.first(range);
     while (rest != null && !rest.isEmpty() && !pass.isFull()) {
-      rest = step(rest, options, snapshot, pass);
+      rest = step(rest, options, snapshot, pass, run);
     }
     return rest == null || rest.isEmpty() ? null : rest;
   }
 
-  /** Passes some keys to {@code wanted}. Returns what is left of the range, or null. */
-  @Nullable KeyRange step(KeyRange range, ScanOptions options, long snapshot, Visitor wanted) {
+  /**
+   * Passes some keys to {@code pass}. Returns what is left of the range, or null.
+   *
+   * @param run skips and learns the runs of deleted keys; null if {@code pass} needs these keys
+   */
+  @Nullable KeyRange step(
+      KeyRange range,
+      ScanOptions options,
+      long snapshot,
+      Visitor pass,
+      @Nullable TombstoneRun run) {
     boolean reverse = options.reverse();
     long deadline = System.nanoTime() + STEP_NANOS;
     MemTableView view = memTables.view();
-    Visitor pass = view.hasDeletedRanges() ? new RangeDeleteFilter(wanted, view, snapshot) : wanted;
+    boolean hasDeletedRanges = view.hasDeletedRanges();
     try (StorageIterator rows =
-        wanted instanceof LiveKeys
-            ? tables.iterateLive(range, snapshot)
-            : tables.iterateAll(range)) {
+        run == null ? tables.iterateAll(range) : tables.iterateLive(range, snapshot)) {
       MemTableCursor unflushed = new MemTableCursor(view, range, reverse);
       FlushedCursor flushed = new FlushedCursor(rows, range, snapshot, options);
       for (int visited = 0; ; visited++) {
         Key key = nearer(unflushed.key(), flushed.key(), reverse);
         if (key == null) {
-          pass.endsWith(range);
+          if (run != null) {
+            run.endsWith(range);
+          }
           return null;
         }
-        boolean stepIsOver = visited == STEP_KEYS || System.nanoTime() - deadline > 0;
         if (pass.isFull()) {
-          pass.endsBefore(key);
-          return rest(range, key, reverse);
+          return endBefore(key, range, reverse, run);
         }
-        if (stepIsOver && visited > 0) {
+        if (visited == STEP_KEYS || (visited > 0 && System.nanoTime() - deadline > 0)) {
           return rest(range, key, reverse);
         }
         boolean isFlushed = key.equals(flushed.key());
@@ -170,10 +177,24 @@ record VersionScan(
         VersionNode node = isUnflushed ? unflushed.version(snapshot) : null;
         if (node != null || isFlushed) {
           long revision = node != null ? node.revision() : flushed.revision();
-          KeyRange behind =
-              pass.take(key, revision, node != null ? node.value() : flushed.value(), range);
-          if (behind != null) {
-            return behind;
+          Value value = node != null ? node.value() : flushed.value();
+          long deletedAt =
+              hasDeletedRanges && value != null
+                  ? view.firstRangeDelete(key, revision, snapshot + 1)
+                  : 0;
+          if (deletedAt != 0) {
+            revision = deletedAt;
+            value = null;
+          }
+          if (value == null && run != null) {
+            KeyRange behind = run.dead(key, range);
+            if (behind != null) {
+              return behind;
+            }
+          } else if (!pass.take(key, revision, value)) {
+            return endBefore(key, range, reverse, run); // before another value is read
+          } else if (run != null) {
+            run.live(key); // even if hidden: other snapshots share the runs of deleted keys
           }
         }
         if (isFlushed) {
@@ -184,6 +205,14 @@ record VersionScan(
         }
       }
     }
+  }
+
+  private static KeyRange endBefore(
+      Key key, KeyRange range, boolean reverse, @Nullable TombstoneRun run) {
+    if (run != null) {
+      run.endsBefore(key);
+    }
+    return rest(range, key, reverse);
   }
 
   private static @Nullable Key nearer(@Nullable Key left, @Nullable Key right, boolean reverse) {
@@ -208,96 +237,21 @@ record VersionScan(
     boolean isFull();
 
     /**
-     * Takes a key and its version, which is null if the key is deleted. If the scan can skip more
-     * than this key, returns the rest of {@code range}; otherwise returns null.
+     * Takes a key and its version, which is null if the key is deleted. Returns false if there is
+     * no room for the key.
      */
-    @Nullable KeyRange take(Key key, long revision, @Nullable Value value, KeyRange range);
-
-    /** Called when the pass was full before {@code key}. */
-    default void endsBefore(Key key) {}
-
-    /** Called when there are no more keys in {@code range}. */
-    default void endsWith(KeyRange range) {}
-  }
-
-  /** Wraps another visitor, and presents keys that a range delete has removed as deleted keys. */
-  private record RangeDeleteFilter(Visitor pass, MemTableView view, long snapshot)
-      implements Visitor {
-    @Override
-    public boolean isFull() {
-      return pass.isFull();
-    }
-
-    @Override
-    public @Nullable KeyRange take(Key key, long revision, @Nullable Value value, KeyRange range) {
-      long deleted = value == null ? 0 : view.firstRangeDelete(key, revision, snapshot + 1);
-      return deleted == 0
-          ? pass.take(key, revision, value, range)
-          : pass.take(key, deleted, null, range);
-    }
-
-    @Override
-    public void endsBefore(Key key) {
-      pass.endsBefore(key);
-    }
-
-    @Override
-    public void endsWith(KeyRange range) {
-      pass.endsWith(range);
-    }
-  }
-
-  /** Takes live keys, and skips runs of deleted keys. */
-  private abstract static class LiveKeys implements Visitor {
-    final TombstoneRun run;
-    final ExpiryFilter filter;
-
-    LiveKeys(TombstoneRun stretch, ExpiryFilter filter) {
-      this.run = stretch;
-      this.filter = filter;
-    }
-
-    abstract void add(Key key, long revision, Value value);
-
-    @Override
-    public @Nullable KeyRange take(Key key, long revision, @Nullable Value value, KeyRange range) {
-      if (value == null) {
-        return run.dead(key, range);
-      }
-      if (!filter.hides(value)) {
-        filter.noteRead(key, revision, value);
-        add(key, revision, value);
-      }
-      run.live(key); // even if hidden: other snapshots share the runs of deleted keys
-      return null;
-    }
-
-    @Override
-    public void endsBefore(Key key) {
-      run.endsBefore(key);
-    }
-
-    @Override
-    public void endsWith(KeyRange range) {
-      run.endsWith(range);
-    }
+    boolean take(Key key, long revision, @Nullable Value value);
   }
 
   /** Collects entries until one of the bounds is reached, and then looks for one more live key. */
-  private static final class Page extends LiveKeys {
+  private final class Page implements Visitor {
     private final ScanOptions options;
-    private final TtlRenewalResolver renewals;
+    private final TtlRenewalResolver renewals = renewals();
     private final List<Entry> entries = new ArrayList<>();
     private long bytes;
     private boolean hasMore;
 
-    Page(
-        ScanOptions options,
-        TtlRenewalResolver renewals,
-        TombstoneRun stretch,
-        ExpiryFilter filter) {
-      super(stretch, filter);
-      this.renewals = renewals;
+    Page(ScanOptions options) {
       this.options = options;
     }
 
@@ -307,30 +261,26 @@ record VersionScan(
     }
 
     @Override
-    public @Nullable KeyRange take(Key key, long revision, @Nullable Value value, KeyRange range) {
-      boolean hasCapacity = entries.size() < options.limit() && bytes < options.maxBytes();
-      if (hasCapacity || value == null || filter.hides(value)) {
-        return super.take(key, revision, value, range);
+    public boolean take(Key key, long revision, @Nullable Value value) {
+      if (value == null || filter.hides(value)) {
+        return true;
       }
-      hasMore = true;
-      endsBefore(key);
-      return rest(range, key, options.reverse()); // ends the step before it reads another value
-    }
-
-    @Override
-    void add(Key key, long revision, Value value) {
-      Value shown = shown(key, value, options, renewals);
-      entries.add(new Entry(key, shown, new Revision(revision)));
-      bytes += key.length() + shown.length();
+      hasMore = entries.size() >= options.limit() || bytes >= options.maxBytes();
+      if (!hasMore) {
+        filter.noteRead(key, revision, value);
+        Value shown = shown(key, value, options, renewals);
+        entries.add(new Entry(key, shown, new Revision(revision)));
+        bytes += key.length() + shown.length();
+      }
+      return !hasMore;
     }
   }
 
-  private static final class Count extends LiveKeys {
+  private final class Count implements Visitor {
     private final long limit;
     private long keys;
 
-    Count(long limit, TombstoneRun stretch, ExpiryFilter filter) {
-      super(stretch, filter);
+    Count(long limit) {
       this.limit = limit;
     }
 
@@ -340,8 +290,12 @@ record VersionScan(
     }
 
     @Override
-    void add(Key key, long revision, Value value) {
-      keys++;
+    public boolean take(Key key, long revision, @Nullable Value value) {
+      if (value != null && !filter.hides(value)) {
+        filter.noteRead(key, revision, value);
+        keys++;
+      }
+      return true;
     }
   }
 
@@ -371,21 +325,18 @@ record VersionScan(
     }
 
     @Override
-    public @Nullable KeyRange take(Key key, long revision, @Nullable Value value, KeyRange range) {
-      if (revision > since) {
-        add(key, revision, value);
+    public boolean take(Key key, long revision, @Nullable Value value) {
+      if (revision <= since) {
+        return true;
       }
-      return null;
-    }
-
-    void add(Key key, long revision, @Nullable Value value) {
       if (found.size() >= options.limit() || bytes >= options.maxBytes()) {
         next = key;
-        return;
+        return false;
       }
       Value shown = value == null ? null : shown(key, value, options, renewals);
       found.add(new Change(key, shown, new Revision(revision)));
       bytes += key.length() + (shown == null ? 0 : shown.length());
+      return true;
     }
 
     ChangePage page(KeyRange range) {

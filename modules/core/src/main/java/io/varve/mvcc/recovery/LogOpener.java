@@ -48,6 +48,16 @@ public final class LogOpener {
   private final Consumer<String> warning;
   private final StoreId storeId;
   private final long flushed;
+  private final LogThreads threads;
+
+  /** The revision in the file SYNCED. */
+  private long synced;
+
+  /** The state that the previous instance of the store has passed on, or null. */
+  private @Nullable ReopenState before;
+
+  /** Why the last {@link #read} has found no log. */
+  private String unreadable = "";
 
   /**
    * Reserves the log for this store. The claim is released when the {@link OpenedLog} is closed.
@@ -88,61 +98,53 @@ public final class LogOpener {
     this.warning = warning;
     this.meta = new StoreMeta(storage);
     this.flushed = VersionedKeyCodec.flushed(storage);
+    this.missing = LostWriteDetector.ofMetadata(storage);
+    this.threads = new LogThreads();
   }
 
   /**
    * Opens the log, for writing unless commits are missing.
    *
-   * @param synced the revision in the file SYNCED
-   * @param before the state that the previous instance of the store has passed on, or null
-   * @param lostMetadata describes rows that the engine has lost, or null
    * @param mayWrite whether files may be changed; if not, the log is only read
    */
-  public OpenedLog open(
-      long synced, @Nullable ReopenState before, @Nullable String lostMetadata, boolean mayWrite) {
-    missing = lostMetadata;
-    LogThreads threads = new LogThreads();
-    boolean isOpen = false;
-    try {
-      StoreMeta.LogRow row = meta.log();
-      boolean mayCreate = mayWrite && (!row.isCreated() || acceptDataLoss);
-      claim = logs.directory().claim(identity(row), mayCreate);
-      OpenedLog opened =
-          mayWrite ? open(row, threads, synced, before) : openToRead(row, threads, synced, before);
-      isOpen = true;
-      return opened;
-    } catch (IOException e) {
-      throw StoreErrors.io("open the log", String.valueOf(e.getMessage()), e);
-    } finally {
-      if (!isOpen) {
-        closeAfterFailure(threads);
-      }
-    }
+  public OpenedLog open(long synced, @Nullable ReopenState before, boolean mayWrite) {
+    this.synced = synced;
+    this.before = before;
+    return closingOnFailure(
+        () -> {
+          StoreMeta.LogRow row = meta.log();
+          boolean mayCreate = mayWrite && (!row.isCreated() || acceptDataLoss);
+          claim = logs.directory().claim(identity(row), mayCreate);
+          return mayWrite ? openToWrite(row) : openToRead(row);
+        });
   }
 
   /**
    * Opens the log of a copy of a store. Changes no file, and does not claim the log.
    *
    * @param hasLog false for a checkpoint, which is complete without the log of its store
-   * @param lostMetadata describes rows that the engine has lost, or null
    */
-  public OpenedLog openForCopy(boolean hasLog, @Nullable String lostMetadata) {
-    missing = lostMetadata;
-    LogThreads threads = new LogThreads();
+  public OpenedLog openForCopy(boolean hasLog) {
+    return closingOnFailure(() -> hasLog ? openToRead(meta.log()) : withoutLog(missing));
+  }
+
+  private interface Opening {
+    OpenedLog run() throws IOException;
+  }
+
+  private OpenedLog closingOnFailure(Opening opening) {
     try {
-      return hasLog
-          ? openToRead(meta.log(), threads, 0, null)
-          : withoutLog(threads, missing, 0, null);
+      return opening.run();
     } catch (IOException e) {
-      closeAfterFailure(threads);
+      closeAfterFailure();
       throw StoreErrors.io("open the log", String.valueOf(e.getMessage()), e);
     } catch (RuntimeException | Error e) {
-      closeAfterFailure(threads);
+      closeAfterFailure();
       throw e;
     }
   }
 
-  private void closeAfterFailure(LogThreads threads) {
+  private void closeAfterFailure() {
     try (LogDirectory.Claim _ = claim;
         threads) {
       if (current != null) {
@@ -153,80 +155,47 @@ public final class LogOpener {
     }
   }
 
-  private OpenedLog openToRead(
-      StoreMeta.LogRow row, LogThreads threads, long synced, @Nullable ReopenState before)
-      throws IOException {
-    try {
-      SegmentedCommitLog log = read(row, threads);
-      RecoveryPlan plan = plan(log, damage(log, synced), synced, before);
-      return new OpenedLog(log, threads, claim, plan);
-    } catch (StoreException e) {
-      if (e.code() != ErrorCode.STORAGE_CORRUPTED) {
-        throw e;
-      }
-      return withoutLog(threads, row.isCreated() ? whereMissing(e) : missing, synced, before);
-    }
+  private OpenedLog openToRead(StoreMeta.LogRow row) throws IOException {
+    SegmentedCommitLog log = read(row);
+    return log == null
+        ? withoutLog(row.isCreated() ? whereMissing() : missing)
+        : new OpenedLog(log, threads, claim, plan(log, damage(log)));
   }
 
-  private OpenedLog withoutLog(
-      LogThreads threads, @Nullable String damage, long synced, @Nullable ReopenState before) {
+  private OpenedLog withoutLog(@Nullable String damage) {
     CommitLog none = new MissingCommitLog(flushed, lastCommitMs());
-    return new OpenedLog(none, threads, claim, plan(none, damage, synced, before));
+    return new OpenedLog(none, threads, claim, plan(none, damage));
   }
 
-  private String whereMissing(StoreException noLog) {
-    return StoreErrors.damage(noLog) + " Expected location: " + logs.directory() + ".";
+  private String whereMissing() {
+    return unreadable + " Expected location: " + logs.directory() + ".";
   }
 
-  private OpenedLog open(
-      StoreMeta.LogRow row, LogThreads threads, long synced, @Nullable ReopenState before)
-      throws IOException {
+  private OpenedLog openToWrite(StoreMeta.LogRow row) throws IOException {
     if (isReplica()) {
-      return openAsReplica(row, threads);
+      return openAsReplica(row);
     }
+    SegmentedCommitLog log = read(row);
     if (!row.isCreated()) {
-      SegmentedCommitLog used = findUsed(row, threads);
-      if (used == null) {
-        requireFlushed(synced);
-      }
-      return opened(used == null ? create(row, threads) : used, threads, synced, before);
+      return opened(usedOrNew(row, log));
     }
-    SegmentedCommitLog log;
-    try {
-      log = read(row, threads);
-    } catch (StoreException e) {
-      if (e.code() != ErrorCode.STORAGE_CORRUPTED) {
-        throw e;
-      }
-      if (acceptDataLoss) {
-        return replaced(row, threads, synced, before, StoreErrors.damage(e));
-      }
-      return withoutLog(threads, whereMissing(e), synced, before);
+    if (log == null) {
+      return acceptDataLoss ? replaced(row, unreadable) : withoutLog(whereMissing());
     }
     if (log.bounds().base() > flushed && acceptDataLoss) {
       // Continued, it would be read at no later start: its records follow others that are gone.
-      String damage = beginsAfterFlushed(log);
-      long end = log.bounds().last();
+      String damage = LostWriteDetector.beginsAfterFlushed(log.bounds().base());
+      synced = Math.max(synced, log.bounds().last());
       log.close();
-      return replaced(row, threads, Math.max(synced, end), before, damage);
+      return replaced(row, damage);
     }
-    return opened(log, threads, synced, before);
+    return opened(log);
   }
 
   /** Creates a new log in place of a log that is abandoned because of {@code damage}. */
-  private OpenedLog replaced(
-      StoreMeta.LogRow row,
-      LogThreads threads,
-      long synced,
-      @Nullable ReopenState before,
-      String damage)
-      throws IOException {
+  private OpenedLog replaced(StoreMeta.LogRow row, String damage) throws IOException {
     missing = damage;
-    return opened(create(meta.replaceLog(row), threads), threads, synced, before);
-  }
-
-  private static String beginsAfterFlushed(SegmentedCommitLog log) {
-    return LostWriteDetector.beginsAfterFlushed(log.bounds().base());
+    return opened(create(meta.replaceLog(row)));
   }
 
   /**
@@ -234,11 +203,11 @@ public final class LogOpener {
    * the flushed revision, is replaced by a new log, because the cluster has all records and sends
    * the records after the flushed revision.
    */
-  private OpenedLog openAsReplica(StoreMeta.LogRow row, LogThreads threads) throws IOException {
+  private OpenedLog openAsReplica(StoreMeta.LogRow row) throws IOException {
     boolean isKept = row.isCreated() && requireNonNull(logs.replication()).trustsOwnLog();
-    SegmentedCommitLog log = isKept ? readIfComplete(row, threads) : null;
+    SegmentedCommitLog log = isKept ? readIfComplete(row) : null;
     if (log == null) {
-      log = create(row, threads);
+      log = create(row);
     }
     long end = log.bounds().last();
     if (!log.isWriting()) {
@@ -249,10 +218,9 @@ public final class LogOpener {
     return new OpenedLog(decorate(log), threads, claim, plan);
   }
 
-  private @Nullable SegmentedCommitLog readIfComplete(StoreMeta.LogRow row, LogThreads threads)
-      throws IOException {
-    try {
-      SegmentedCommitLog log = read(row, threads);
+  private @Nullable SegmentedCommitLog readIfComplete(StoreMeta.LogRow row) throws IOException {
+    SegmentedCommitLog log = read(row);
+    if (log != null) {
       LogBounds bounds = log.bounds();
       boolean isIntact = log.damage() == null && bounds.base() <= flushed;
       if (isIntact && flushed <= bounds.last()) {
@@ -262,20 +230,26 @@ public final class LogOpener {
       if (isIntact) {
         return null; // all its records are flushed
       }
-    } catch (StoreException e) {
-      if (e.code() != ErrorCode.STORAGE_CORRUPTED) {
-        throw e;
-      }
     }
     requireNonNull(logs.replication()).beforeReplacingDamagedLog(flushed);
     return null;
   }
 
-  private SegmentedCommitLog read(StoreMeta.LogRow row, LogThreads threads) throws IOException {
+  /** Returns null if the log is missing, or too damaged to be opened. */
+  private @Nullable SegmentedCommitLog read(StoreMeta.LogRow row) throws IOException {
     // A clean stop lowers the ceiling to the last revision. A cluster does not keep the ceiling.
     boolean isAllFlushed = !isReplica() && flushed > 0 && meta.ceiling().revision() == flushed;
-    FlushState start = new FlushState(flushed, isAllFlushed);
-    SegmentedCommitLog log = SegmentedCommitLog.open(files(row), settings(row, threads), start);
+    SegmentedCommitLog log;
+    try {
+      log =
+          SegmentedCommitLog.open(files(row), settings(row), new FlushState(flushed, isAllFlushed));
+    } catch (StoreException e) {
+      if (e.code() != ErrorCode.STORAGE_CORRUPTED) {
+        throw e;
+      }
+      unreadable = StoreErrors.damage(e);
+      return null;
+    }
     current = log;
     if (log.passedDamage() != null) {
       warning.accept(
@@ -285,36 +259,42 @@ public final class LogOpener {
   }
 
   /**
-   * Returns the log if it has records although its metadata row says that it was not created, and
-   * otherwise returns null. In that case the disk has lost the update of the row, and the log must
-   * not be created again.
+   * Creates the log, unless the one that was {@code found} has records. In that case the disk has
+   * lost the update of the row, and the log must not be created again. Throws {@code
+   * STORAGE_CORRUPTED} if a new log would hide the loss of synced commits, unless the operator has
+   * accepted the loss.
    */
-  private @Nullable SegmentedCommitLog findUsed(StoreMeta.LogRow row, LogThreads threads)
+  private SegmentedCommitLog usedOrNew(StoreMeta.LogRow row, @Nullable SegmentedCommitLog found)
       throws IOException {
-    try {
-      SegmentedCommitLog found = read(row, threads);
+    if (found != null) {
       if (found.bounds().last() > found.bounds().base()) {
         meta.markLogCreated(row);
         return found;
       }
       found.close();
-    } catch (StoreException e) {
-      if (e.code() != ErrorCode.STORAGE_CORRUPTED) {
-        throw e;
-      }
     }
-    return null;
+    if (flushed < synced && !acceptDataLoss) {
+      throw StoreErrors.corruptedWithAlternative(
+          ("revision %s was on stable storage, but the store ends at revision %s and has no log in"
+                  + " %s.")
+              .formatted(synced, flushed, logs.directory()),
+          StoreErrors.ACCEPT_LOSS);
+    }
+    return create(row);
   }
 
-  private OpenedLog opened(
-      SegmentedCommitLog log, LogThreads threads, long synced, @Nullable ReopenState before)
-      throws IOException {
-    RecoveryPlan plan = plan(log, damage(log, synced), synced, before);
+  private OpenedLog opened(SegmentedCommitLog log) throws IOException {
+    RecoveryPlan plan = plan(log, damage(log));
     if (plan.readOnlyReason() == null) {
       if (!log.isWriting()) {
         log.startWriting(plan.onDisk(), acceptDataLoss);
       }
-      deleteReplaced();
+      // An earlier start may have deleted the log that this one replaces.
+      String replaced = meta.replacedLog();
+      if (replaced != null) {
+        logs.directory().delete(replaced);
+        meta.deleteReplacedLog();
+      }
     }
     return new OpenedLog(decorate(log), threads, claim, plan);
   }
@@ -323,9 +303,9 @@ public final class LogOpener {
    * Describes which file lacks data that was on stable storage, or returns null if no file lacks
    * such data.
    */
-  private @Nullable String damage(SegmentedCommitLog log, long synced) {
+  private @Nullable String damage(SegmentedCommitLog log) {
     if (log.bounds().base() > flushed) {
-      return beginsAfterFlushed(log);
+      return LostWriteDetector.beginsAfterFlushed(log.bounds().base());
     }
     String damage = missing == null ? log.damage() : missing;
     if (damage == null && log.bounds().last() < Math.max(flushed, synced)) {
@@ -346,36 +326,13 @@ public final class LogOpener {
     return new TimeIndex(storage).timeOf(flushed);
   }
 
-  /**
-   * Throws {@code STORAGE_CORRUPTED} if a new log would hide the loss of synced commits, unless the
-   * operator has accepted the loss.
-   */
-  private void requireFlushed(long synced) {
-    if (flushed < synced && !acceptDataLoss) {
-      throw StoreErrors.corruptedWithAlternative(
-          ("revision %s was on stable storage, but the store ends at revision %s and has no log in"
-                  + " %s.")
-              .formatted(synced, flushed, logs.directory()),
-          StoreErrors.ACCEPT_LOSS);
-    }
-  }
-
-  private SegmentedCommitLog create(StoreMeta.LogRow row, LogThreads threads) throws IOException {
+  private SegmentedCommitLog create(StoreMeta.LogRow row) throws IOException {
     logs.directory().delete(identity(row).directoryName());
     SegmentedCommitLog log =
-        SegmentedCommitLog.create(files(row), settings(row, threads), flushed, lastCommitMs());
+        SegmentedCommitLog.create(files(row), settings(row), flushed, lastCommitMs());
     current = log;
     meta.markLogCreated(row);
     return log;
-  }
-
-  /** Deletes the log that the new log replaces, unless an earlier start has done so. */
-  private void deleteReplaced() throws IOException {
-    String replaced = meta.replacedLog();
-    if (replaced != null) {
-      logs.directory().delete(replaced);
-      meta.deleteReplacedLog();
-    }
   }
 
   private LogFiles files(StoreMeta.LogRow row) throws IOException {
@@ -394,7 +351,7 @@ public final class LogOpener {
     return new LogIdentity(storeId, row.id());
   }
 
-  private LogSettings settings(StoreMeta.LogRow row, LogThreads threads) {
+  private LogSettings settings(StoreMeta.LogRow row) {
     return new LogSettings(
         identity(row),
         logs.segmentBytes(),
@@ -406,25 +363,16 @@ public final class LogOpener {
         events);
   }
 
-  private RecoveryPlan plan(
-      CommitLog log, @Nullable String damage, long synced, @Nullable ReopenState before) {
+  private RecoveryPlan plan(CommitLog log, @Nullable String damage) {
     long end = log.bounds().last();
-    RecoveryPlan.Found found;
     if (before == null) {
-      found = new RecoveryPlan.Found(flushed, end, 0, synced, meta.ceiling(), damage);
-    } else {
-      // The previous store knew exactly which revisions it had assigned and which were visible.
-      long carried = before.lastCommit();
-      boolean lostSight = before.visible() > Math.max(Math.max(flushed, end), carried);
-      found =
-          new RecoveryPlan.Found(
-              flushed,
-              end,
-              carried,
-              Math.max(synced, before.durable()),
-              new StoreMeta.Ceiling(before.lastAssigned(), lostSight),
-              damage);
+      return RecoveryPlan.of(flushed, end, 0, synced, meta.ceiling(), damage, acceptDataLoss);
     }
-    return RecoveryPlan.of(found, acceptDataLoss);
+    // The previous store knew exactly which revisions it had assigned and which were visible.
+    long carried = before.lastCommit();
+    boolean lostSight = before.visible() > Math.max(Math.max(flushed, end), carried);
+    var ceiling = new StoreMeta.Ceiling(before.lastAssigned(), lostSight);
+    long durable = Math.max(synced, before.durable());
+    return RecoveryPlan.of(flushed, end, carried, durable, ceiling, damage, acceptDataLoss);
   }
 }

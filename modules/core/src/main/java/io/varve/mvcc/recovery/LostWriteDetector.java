@@ -23,15 +23,13 @@ import org.jspecify.annotations.Nullable;
 public record LostWriteDetector(StorageService storage, CommitLogOptions logs, Path directory) {
   /** Whether the engine has lost synced writes that the log does not replay. */
   public boolean hasLoss() {
-    if (new StoreMeta(storage).storeId() == null) {
-      return false;
-    }
-    return ofMetadata() != null || ofVersions() != null;
+    return new StoreMeta(storage).storeId() != null
+        && (ofMetadata(storage) != null || ofVersions() != null);
   }
 
   /** Throws {@code STORAGE_CORRUPTED} if there is a loss. */
   public void requireNoLoss() {
-    String metadata = ofMetadata();
+    String metadata = ofMetadata(storage);
     String loss = metadata == null ? ofVersions() : metadata;
     if (loss != null) {
       throw StoreErrors.corrupted(loss, null);
@@ -72,7 +70,7 @@ public record LostWriteDetector(StorageService storage, CommitLogOptions logs, P
    * Describes the loss of rows of {@code meta}, or returns null. A flush syncs its rows there
    * before it moves the flushed revision, and the time index lists the revisions that they cover.
    */
-  public @Nullable String ofMetadata() {
+  static @Nullable String ofMetadata(StorageService storage) {
     long covered = new TimeIndex(storage).lastRevision();
     long flushed = VersionedKeyCodec.flushed(storage);
     return covered >= flushed

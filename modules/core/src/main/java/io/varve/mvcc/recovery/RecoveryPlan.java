@@ -26,42 +26,35 @@ public record RecoveryPlan(
     boolean isDamaged) {
 
   /**
-   * The findings on disk.
-   *
-   * @param flushed the flushed revision, which is stored with the flushed versions
-   * @param logEnd the revision of the last log record, 0 if there is none
-   * @param carried the last commit that the previous instance of the store has left in the heap, or
-   *     0
-   * @param synced the revision in the file SYNCED
-   * @param ceiling up to where revisions were reserved, and whether readers saw commits before they
-   *     were durable
-   * @param damage which file lacks something that was on stable storage, or null
-   */
-  record Found(
-      long flushed,
-      long logEnd,
-      long carried,
-      long synced,
-      StoreMeta.Ceiling ceiling,
-      @Nullable String damage) {}
-
-  /**
    * Plans the recovery. All flushed commits had been logged, and the revision in the file SYNCED
    * had been synced, so data is lost if the log ends below the flushed revision or below the
    * revision in that file. The store then opens read-only until the operator accepts the loss.
    * Revisions above the recovered revision count as lost if a client may have seen commits with
    * those revisions.
+   *
+   * @param logEnd the revision of the last log record, 0 if there is none
+   * @param carried the last commit that the previous instance of the store has left in the heap, or
+   *     0
+   * @param synced the revision in the file SYNCED
+   * @param damage which file lacks something that was on stable storage, or null
    */
-  static RecoveryPlan of(Found found, boolean acceptDataLoss) {
-    long onDisk = Math.max(found.flushed(), found.logEnd());
-    long recovered = Math.max(onDisk, found.carried());
-    long lastAssigned = Math.max(recovered, Math.max(found.ceiling().revision(), found.synced()));
-    boolean missing =
-        found.damage() != null || found.flushed() > found.logEnd() || onDisk < found.synced();
+  static RecoveryPlan of(
+      long flushed,
+      long logEnd,
+      long carried,
+      long synced,
+      StoreMeta.Ceiling ceiling,
+      @Nullable String damage,
+      boolean acceptDataLoss) {
+    long onDisk = Math.max(flushed, logEnd);
+    long recovered = Math.max(onDisk, carried);
+    long lastAssigned = Math.max(recovered, Math.max(ceiling.revision(), synced));
+    boolean missing = damage != null || flushed > logEnd || onDisk < synced;
     if (missing && !acceptDataLoss) {
-      return new RecoveryPlan(recovered, onDisk, lastAssigned, reason(found), null, true);
+      String reason = reason(Math.max(synced, flushed), logEnd, damage);
+      return new RecoveryPlan(recovered, onDisk, lastAssigned, reason, null, true);
     }
-    boolean wasSeen = missing || found.ceiling().visibleEarly();
+    boolean wasSeen = missing || ceiling.visibleEarly();
     LostRevisions lost =
         wasSeen && lastAssigned > recovered
             ? new LostRevisions(new Revision(recovered), new Revision(lastAssigned))
@@ -69,15 +62,14 @@ public record RecoveryPlan(
     return new RecoveryPlan(recovered, onDisk, lastAssigned, null, lost, missing);
   }
 
-  private static String reason(Found found) {
-    long expected = Math.max(found.synced(), found.flushed());
-    String cause = found.damage() == null ? "" : " Cause: " + found.damage();
+  private static String reason(long expected, long logEnd, @Nullable String damage) {
+    String cause = damage == null ? "" : " Cause: " + damage;
     String what =
-        found.logEnd() >= expected && found.damage() != null
-            ? "Commits that were on stable storage are damaged or missing: " + found.damage()
+        logEnd >= expected && damage != null
+            ? "Commits that were on stable storage are damaged or missing: " + damage
             : ("Commits that were on stable storage are missing: revision %s was reached, and the"
                     + " log ends at %s.%s")
-                .formatted(expected, found.logEnd(), cause);
+                .formatted(expected, logEnd, cause);
     return what + " Restore a backup or a checkpoint, or " + StoreErrors.ACCEPT_LOSS + ".";
   }
 }
