@@ -2,6 +2,7 @@ package io.varve.migration;
 
 import io.varve.model.StoreErrors;
 import io.varve.mvcc.schema.StoreFormat;
+import io.varve.mvcc.schema.StoreMeta;
 import org.jspecify.annotations.Nullable;
 
 /** Tells which versions of the on-disk format this program reads. */
@@ -24,7 +25,7 @@ public final class Formats {
 
   /** Checks the row {@code format} of a store. A missing row counts as version 0. */
   public static void requireRow(byte @Nullable [] row) {
-    require(StoreFormat.versionIn(row));
+    require(StoreMeta.formatIn(row));
   }
 
   /** Throws {@code UNKNOWN_FORMAT} unless this program reads a checkpoint of this version. */

@@ -1,6 +1,11 @@
 package io.varve.migration;
 
+import io.varve.log.file.DiskLogDirectory;
+import io.varve.model.StoreErrors;
+import io.varve.model.api.StoreException;
+import io.varve.model.io.DurableFiles;
 import io.varve.mvcc.MvccSettings;
+import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.StorageBatch;
@@ -38,6 +43,7 @@ public final class Migrations {
   private static final int FORMAT = 10;
 
   private static final long BATCH_BYTES = 128 << 20;
+  private static final long TEMPORARY_SEGMENT_BYTES = 1 << 20;
 
   /** The clock of a database without a commit log, whose steps store no time. */
   private static final InstantSource NO_CLOCK = InstantSource.fixed(Instant.EPOCH);
@@ -172,12 +178,11 @@ public final class Migrations {
    */
   public static View view(
       RocksDbStorageService engine, MvccSettings settings, InstantSource clock) {
-    TemporaryLog temporary;
+    Path temporary;
     try {
       var store = new OlderStore(engine, engine, _ -> false, settings, clock, BATCH_BYTES);
       store.requireKnownFormat();
-      temporary =
-          new LogFamilyMigration(store).hasUnflushedCommits() ? TemporaryLog.create() : null;
+      temporary = new LogFamilyMigration(store).hasUnflushedCommits() ? createTemporaryLog() : null;
     } catch (RuntimeException | Error e) {
       engine.close();
       throw e;
@@ -185,8 +190,26 @@ public final class Migrations {
     if (temporary == null) {
       return new View(view(engine), settings);
     }
-    MvccSettings moved = settings.with(temporary.options());
-    return new View(view(engine, moved, clock, temporary::delete), moved);
+    MvccSettings moved =
+        settings.with(
+            new CommitLogOptions(new DiskLogDirectory(temporary), TEMPORARY_SEGMENT_BYTES));
+    return new View(view(engine, moved, clock, () -> deleteTemporaryLog(temporary)), moved);
+  }
+
+  private static Path createTemporaryLog() {
+    try {
+      return Files.createTempDirectory("varve-log-");
+    } catch (IOException e) {
+      throw StoreErrors.io("create a temporary directory", e.toString(), e);
+    }
+  }
+
+  private static void deleteTemporaryLog(Path directory) {
+    try {
+      DurableFiles.deleteTree(directory);
+    } catch (StoreException e) {
+      log.warn("Cannot delete {}, which has a copy of commits. Delete it yourself.", directory, e);
+    }
   }
 
   private static StorageService view(

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 import io.varve.log.LogRecord;
 import io.varve.log.codec.RetentionCodec;
 import io.varve.model.IdempotencyId;
-import io.varve.model.StoreErrors;
 import io.varve.model.history.Retention;
 import io.varve.model.history.RetentionState;
 import io.varve.mvcc.MvccSettings;
@@ -54,12 +53,10 @@ final class OlderRows {
   }
 
   private static Retention decodeRetention(byte[] row) {
-    ByteBuffer fields = new MetaRow("retention").fields(row, Integer.BYTES + Long.BYTES);
-    try {
-      return new Retention(fields.getInt(), Duration.ofMillis(fields.getLong()));
-    } catch (IllegalArgumentException e) {
-      throw StoreErrors.corrupted("the metadata row retention cannot be read.", e);
-    }
+    var kind = new MetaRow("retention");
+    ByteBuffer fields = kind.fields(row, Integer.BYTES + Long.BYTES);
+    return kind.validated(
+        () -> new Retention(fields.getInt(), Duration.ofMillis(fields.getLong())));
   }
 
   /** Varve 0.2.0 kept the mirrored ranges in an idempotency record that never expires. */

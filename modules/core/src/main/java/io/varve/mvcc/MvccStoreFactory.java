@@ -15,6 +15,7 @@ import io.varve.mvcc.schema.StoreFormat;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.StorageService;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,14 +55,7 @@ public final class MvccStoreFactory {
       StoreId idOfNewStore,
       MvccListener listener,
       @Nullable ReopenState before) {
-    try {
-      MvccStore store = load(storage, settings, clock, idOfNewStore, listener, before, null);
-      var _ = store.integrity().stopIfDamaged();
-      return store;
-    } catch (RuntimeException | Error e) {
-      storage.close();
-      throw e;
-    }
+    return load(storage, settings, clock, idOfNewStore, listener, before, null);
   }
 
   /**
@@ -81,16 +75,7 @@ public final class MvccStoreFactory {
       MvccListener listener,
       @Nullable ReopenState before,
       StoreException reason) {
-    try {
-      StoreId id = new StoreMeta(storage).storeId();
-      if (id == null) {
-        throw reason;
-      }
-      return load(storage, settings, clock, id, listener, before, reason);
-    } catch (RuntimeException | Error e) {
-      storage.close();
-      throw e;
-    }
+    return load(storage, settings, clock, null, listener, before, reason);
   }
 
   /**
@@ -146,56 +131,69 @@ public final class MvccStoreFactory {
   }
 
   /**
-   * Opens a store; {@code storage} stays open on failure.
+   * Opens a store, and closes {@code storage} on failure.
    *
-   * @param unwritable why no file may be changed, or null if files may be changed
+   * @param unwritable why no file may be changed; null exactly if {@code idOfNewStore} is given
    */
   private static MvccStore load(
       StorageService storage,
       MvccSettings settings,
       InstantSource clock,
-      StoreId idOfNewStore,
+      @Nullable StoreId idOfNewStore,
       MvccListener listener,
       @Nullable ReopenState before,
       @Nullable StoreException unwritable) {
-    StoreMeta meta = new StoreMeta(storage);
-    LostWriteDetector loss = new LostWriteDetector(storage, settings.logs(), settings.directory());
-    boolean isReplica = settings.isReplica();
-    StoreId id =
-        meta.openOrCreate(
-            requireNonNullElse(loss.formerStoreId(), idOfNewStore), StoreFormat.lowest(isReplica));
-    if (isReplica && !settings.acceptDataLoss()) {
-      loss.requireNoLoss(); // the node takes a copy from another
-    }
-    boolean isOther = before == null || !before.storeId().equals(id);
-    // In a cluster, the others have what this store promised, and what they lack was never seen.
-    ReopenState left = isOther || isReplica ? null : before;
-    if (left != null && unwritable == null) {
-      meta.probe(); // what has failed may fail again, and should do so here
-    }
-    SyncedRevisionFile synced = new SyncedRevisionFile(settings.directory(), id);
-    // After a restore, the file SYNCED is that of the previous store.
-    Consumer<String> warning = meta.log().isCreated() ? listener::harmlessDamage : _ -> {};
-    long syncedRevision = isReplica ? 0 : synced.read(warning); // a cluster has what it vouches for
-    LogEventForwarder events = new LogEventForwarder(listener);
-    OpenedLog log =
-        new LogOpener(
-                storage,
-                id,
-                settings.logs(),
-                settings.durability(),
-                settings.acceptDataLoss(),
-                clock,
-                events,
-                events::harmlessDamage)
-            .open(syncedRevision, left, unwritable == null);
+    OpenedLog log = null;
     StoreParts parts = null;
     try {
+      var meta = new StoreMeta(storage);
+      var loss = new LostWriteDetector(storage, settings.logs(), settings.directory());
+      boolean isReplica = settings.isReplica();
+      StoreId id =
+          idOfNewStore == null
+              ? meta.storeId()
+              : meta.openOrCreate(
+                  requireNonNullElse(loss.formerStoreId(), idOfNewStore),
+                  StoreFormat.lowest(isReplica));
+      if (id == null) {
+        throw Objects.requireNonNull(unwritable);
+      }
+      if (isReplica && !settings.acceptDataLoss()) {
+        loss.requireNoLoss(); // the node takes a copy from another
+      }
+      // In a cluster, the others have what this store promised, and what they lack was never seen.
+      ReopenState left =
+          before == null || !before.storeId().equals(id) || isReplica ? null : before;
+      if (left != null && unwritable == null) {
+        meta.probe(); // what has failed may fail again, and should do so here
+      }
+      // After a restore, the file SYNCED is that of the previous store.
+      Consumer<String> warning = meta.log().isCreated() ? listener::harmlessDamage : _ -> {};
+      // A cluster has what it vouches for.
+      long synced = isReplica ? 0 : new SyncedRevisionFile(settings.directory(), id).read(warning);
+      var events = new LogEventForwarder(listener);
+      var opener =
+          new LogOpener(
+              storage,
+              id,
+              settings.logs(),
+              settings.durability(),
+              settings.acceptDataLoss(),
+              clock,
+              events,
+              events::harmlessDamage);
+      log = opener.open(synced, left, unwritable == null);
       parts = new StoreParts(storage, id, log, events, settings, clock, listener);
-      new StoreRecovery(parts, left).run(syncedRevision, unwritable);
-      return new MvccStore(parts, unwritable == null ? parts::reopenState : () -> left);
+      new StoreRecovery(parts, left).run(synced, unwritable);
+      if (unwritable != null) {
+        return new MvccStore(parts, () -> left);
+      }
+      var store = new MvccStore(parts, parts::reopenState);
+      var _ = store.integrity().stopIfDamaged();
+      return store;
     } catch (RuntimeException | Error e) {
-      try (OpenedLog _ = log;
+      try (storage;
+          OpenedLog _ = log;
           ReadCache _ = parts == null ? null : parts.cache) {
         throw e;
       }

@@ -88,22 +88,18 @@ public record ErasureLedger(StorageService storage) {
     Consumer<VersionWalk.Version> spare =
         version -> {
           if (isSpared.test(version)) {
-            rows.put(SPARED, sparedKey(added, version), new byte[0]);
+            SPARED.put(rows.withRoom(), sparedKey(added, version), new byte[0]);
           }
         };
     while (walk.step(spare)) {
       yieldPoint.run();
     }
-    rows.put(ERASED, ERASED.key(added.revision), encode(added));
+    ERASED.put(rows.withRoom(), ERASED.key(added.revision), encode(added));
     for (int i = 0; i < earlier.size(); i++) {
       if (i <= earlier.size() - MAX_ERASURES || added.covers(earlier.get(i))) {
-        rows.delete(ERASED, ERASED.key(earlier.get(i).revision));
-        forEachRow(
-            storage,
-            SPARED,
-            earlier.get(i).revision,
-            earlier.get(i).revision + 1,
-            (key, _) -> rows.delete(SPARED, key));
+        long old = earlier.get(i).revision;
+        ERASED.delete(rows.withRoom(), ERASED.key(old));
+        forEachRow(storage, SPARED, old, old + 1, (key, _) -> SPARED.delete(rows.withRoom(), key));
       }
     }
     rows.write();
@@ -118,7 +114,7 @@ public record ErasureLedger(StorageService storage) {
     }
     var rows = new Rows(storage);
     for (MetaRow kind : List.of(SPARED, ERASED)) {
-      forEachRow(other, kind, 0, Long.MAX_VALUE, (key, row) -> rows.put(kind, key, row));
+      forEachRow(other, kind, 0, Long.MAX_VALUE, (key, row) -> kind.put(rows.withRoom(), key, row));
     }
     rows.write();
     long flushed = VersionedKeyCodec.flushed(other);
@@ -234,15 +230,7 @@ public record ErasureLedger(StorageService storage) {
       this.storage = storage;
     }
 
-    void put(MetaRow kind, byte[] key, byte[] value) {
-      kind.put(withRoom(), key, value);
-    }
-
-    void delete(MetaRow kind, byte[] key) {
-      kind.delete(withRoom(), key);
-    }
-
-    private StorageBatch withRoom() {
+    StorageBatch withRoom() {
       if (batch.mutations().size() >= ROWS_PER_WRITE) {
         write();
       }

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param snapshots for each key, the revisions in use
  */
-record FlushCollapse(RangeMap<PruneRule> rules, Function<Key, long[]> snapshots) {
+record FlushCollapse(
+    RangeMap<PruneRule> rules, Function<Key, long[]> snapshots, PruneSafePoint safePoint) {
   /**
    * Returns the plan for omitting versions of these memtables, or null if all versions must be
    * kept. Stores and publishes the safe points that the plan requires.
@@ -41,14 +42,12 @@ record FlushCollapse(RangeMap<PruneRule> rules, Function<Key, long[]> snapshots)
       return null;
     }
     HeldRevisions held = heldBefore.plus(safePoint.held());
-    SafePoints needed = of(rules, held).safePointsFor(immutable);
-    return needed.equals(SafePoints.NONE)
-        ? null
-        : of(rules, held.plus(safePoint.raise(needed, immutable.lastRevision())));
-  }
-
-  private static FlushCollapse of(RangeMap<PruneRule> rules, HeldRevisions held) {
-    return new FlushCollapse(rules, held.byKey());
+    SafePoints needed = new FlushCollapse(rules, held.byKey(), safePoint).safePointsFor(immutable);
+    if (needed.equals(SafePoints.NONE)) {
+      return null;
+    }
+    HeldRevisions later = safePoint.raise(needed, immutable.lastRevision());
+    return new FlushCollapse(rules, held.plus(later).byKey(), safePoint);
   }
 
   private SafePoints safePointsFor(ImmutableMemTables immutable) {

@@ -1,12 +1,15 @@
 package io.varve.mvcc.flush;
 
+import io.varve.log.LogRecord;
 import io.varve.log.codec.VersionValueCodec;
+import io.varve.memtable.ImmutableMemTables.KeyVisitor;
+import io.varve.memtable.VersionNode;
 import io.varve.model.Key;
+import io.varve.model.Revision;
 import io.varve.model.Value;
 import io.varve.mvcc.cache.ReadCache;
 import io.varve.mvcc.prune.FlushIndexer;
 import io.varve.mvcc.prune.GarbageCompactor;
-import io.varve.mvcc.prune.PruneSafePoint;
 import io.varve.mvcc.schema.CurrentRow;
 import io.varve.mvcc.schema.TableState;
 import io.varve.mvcc.schema.VersionTables;
@@ -14,11 +17,11 @@ import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.mvcc.table.Flush;
 import io.varve.storage.SortedRowWriter;
 import io.varve.storage.SstIngestion;
-import io.varve.storage.StorageService;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,11 +39,11 @@ final class FlushIngestion implements AutoCloseable {
   private static final long WINDOW_BYTES = 1 << 20;
 
   private final VersionTables tables;
-  private final StorageService storage;
   private final SstIngestion history;
   private final SstIngestion current;
   private final ReadCache cache;
-  private final Supplier<CurrentLookup> lookups;
+  private final boolean isCacheCurrent;
+  private final @Nullable FlushCollapse collapse;
 
   /** A load does not push out what was read, and only updates the keys that are cached. */
   private final boolean isLoad;
@@ -52,11 +55,13 @@ final class FlushIngestion implements AutoCloseable {
 
   private final List<Writer> writers = new ArrayList<>();
   private final long markerBytes;
+  private long ingestedBytes;
 
   /**
-   * Begins a flush of these memtables.
+   * Begins an attempt of a flush.
    *
-   * @param safePoint null unless the flush leaves versions out
+   * @param isCacheCurrent false after a failed attempt, when the cache may differ from the tables
+   * @param collapse null unless the flush leaves versions out
    */
   FlushIngestion(
       VersionTables tables,
@@ -65,24 +70,24 @@ final class FlushIngestion implements AutoCloseable {
       Flush flush,
       GarbageCompactor garbage,
       ReadCache cache,
-      Supplier<CurrentLookup> lookups,
-      @Nullable PruneSafePoint safePoint) {
+      boolean isCacheCurrent,
+      @Nullable FlushCollapse collapse) {
     this.tables = tables;
-    this.storage = tables.storage();
     this.history = history;
     this.current = current;
     this.flush = flush;
     this.garbage = garbage;
     this.cache = cache;
-    this.lookups = lookups;
+    this.isCacheCurrent = isCacheCurrent;
+    this.collapse = collapse;
     this.isLoad = flush.memTables().isLoad();
     this.skipsCache = isLoad && cache.staysEmpty();
     this.before = tables.reload();
-    if (safePoint != null) {
-      safePoint.addTo(history);
+    if (collapse != null) {
+      collapse.safePoint().addTo(history);
     }
     long start = history.bytes();
-    PreparedVersions.announce(storage, history, flush.memTables().lastRevision());
+    PreparedVersions.announce(tables.storage(), history, flush.memTables().lastRevision());
     markerBytes = history.bytes() - start;
   }
 
@@ -109,13 +114,30 @@ final class FlushIngestion implements AutoCloseable {
     if (history.bytes() > markerBytes) {
       history.commit();
     }
-    long keys = before.keys() + writers.stream().mapToLong(writer -> writer.addedKeys).sum();
+    long keys = before.keys() + sum(writer -> writer.addedKeys);
     long freedBytes = flush.writeCurrentRows(writers.getLast().currentRows);
     var after = new TableState(flush.memTables().lastRevision(), keys);
     after.addTo(writers.getLast().currentRows);
     tables.commit(current, after);
     writers.forEach(Writer::reportGarbage);
     garbage.addFinishedJobs(freedBytes);
+    ingestedBytes = history.bytes() + current.bytes();
+  }
+
+  /** Describes the flush after its {@link #commit}. */
+  FlushResult result(Duration took) {
+    return new FlushResult(
+        new Revision(flush.memTables().lastRevision()),
+        flush.memTables().recordCount() - flush.changes(LogRecord.class).size(),
+        sum(writer -> writer.visitedKeys),
+        sum(writer -> writer.written),
+        sum(writer -> writer.collapsed),
+        ingestedBytes,
+        took);
+  }
+
+  private long sum(ToLongFunction<Writer> count) {
+    return writers.stream().mapToLong(count).sum();
   }
 
   @Override
@@ -126,11 +148,11 @@ final class FlushIngestion implements AutoCloseable {
   private record Waiting(Key key, long revision, @Nullable Value value) {}
 
   /** Takes the versions of rising keys, the newest version of each key first. */
-  final class Writer {
+  final class Writer implements KeyVisitor {
     private final SortedRowWriter historyRows;
     private final SortedRowWriter currentRows;
     private final FlushIndexer.Writer index;
-    private final CurrentLookup lookup = lookups.get();
+    private final CurrentLookup lookup = new CurrentLookup(tables, isCacheCurrent ? cache : null);
     private final List<Waiting> window = new ArrayList<>();
     private long windowBytes;
     private @Nullable Key lastKey;
@@ -139,6 +161,9 @@ final class FlushIngestion implements AutoCloseable {
     /** The version of the last key that follows its new versions into the history, or null. */
     private @Nullable CurrentRow replaced;
 
+    private long visitedKeys;
+    private long written;
+    private long collapsed;
     private long addedKeys;
     private @Nullable Key firstShrunk;
     private @Nullable Key lastShrunk;
@@ -157,7 +182,24 @@ final class FlushIngestion implements AutoCloseable {
       this.index = index;
     }
 
+    /** Writes the versions of a key that are kept. */
+    @Override
+    public void visit(Key key, List<VersionNode> newestFirst) {
+      visitedKeys++;
+      if (collapse == null || newestFirst.size() == 1) {
+        for (int i = 0; i < newestFirst.size(); i++) {
+          put(key, newestFirst.get(i).revision(), newestFirst.get(i).value());
+        }
+        return;
+      }
+      long earlier = written;
+      var _ =
+          collapse.forEachKept(key, newestFirst, kept -> put(key, kept.revision(), kept.value()));
+      collapsed += newestFirst.size() - (written - earlier);
+    }
+
     void put(Key key, long revision, @Nullable Value value) {
+      written++;
       window.add(new Waiting(key, revision, value));
       windowBytes += value == null ? 0 : value.length();
       if (window.size() == WINDOW_VERSIONS || windowBytes >= WINDOW_BYTES) {

@@ -1,13 +1,9 @@
 package io.varve.mvcc.flush;
 
-import io.varve.log.LogRecord;
 import io.varve.memtable.ImmutableMemTables;
-import io.varve.memtable.ImmutableMemTables.KeyVisitor;
 import io.varve.memtable.MemTable;
 import io.varve.memtable.MemTables;
 import io.varve.memtable.Parallel;
-import io.varve.memtable.VersionNode;
-import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.history.RangeMap;
 import io.varve.mvcc.cache.ReadCache;
@@ -150,12 +146,14 @@ public final class Flusher {
         isRepeated || immutable.isLoad()
             ? null
             : FlushCollapse.plan(immutable, rules, safePoint, held);
-    Written written =
-        ingestWithRoom(
-            flush,
-            start,
-            collapse,
-            () -> indexers.begin(rules, flushed, FlushIndexer.Records.of(flush), start::join));
+    FlushIngestion files = ingest(flush, start, rules, collapse);
+    if (files == null) {
+      start.join();
+      relocate();
+      files =
+          Objects.requireNonNull(
+              ingest(flush, start, rules, collapse), "nothing is left to move after a relocation");
+    }
     isCacheCurrent = true;
     relocation = null;
     flush.ingested();
@@ -167,66 +165,37 @@ public final class Flusher {
     if (immutable.isLoad()) {
       new CacheWarmer(memTables, tables, cache).start(immutable.spanOfRuns());
     }
-    return new FlushResult(
-        new Revision(immutable.lastRevision()),
-        immutable.recordCount() - flush.changes(LogRecord.class).size(),
-        written.keys(),
-        written.versions(),
-        written.collapsed(),
-        written.bytes(),
-        Duration.ofNanos(System.nanoTime() - started));
+    return files.result(Duration.ofNanos(System.nanoTime() - started));
   }
 
-  private record Written(long keys, long versions, long collapsed, long bytes) {}
-
-  private Written ingestWithRoom(
-      Flush flush,
-      Parallel start,
-      @Nullable FlushCollapse collapse,
-      Supplier<FlushIndexer> indexer) {
-    Written written = ingestVersions(flush, start, collapse, indexer.get());
-    if (written != null) {
-      return written;
-    }
-    start.join();
+  private void relocate() {
     if (relocation == null) {
       relocation =
           new ValueRelocation(
               tables, key -> memTables.view().mayChange(key), storage.stats().diskFreeBytes());
     }
     relocation.run();
-    return Objects.requireNonNull(
-        ingestVersions(flush, start, collapse, indexer.get()),
-        "nothing is left to move after a relocation");
   }
 
   /** Returns null, and ingests nothing, if the replaced versions do not fit on the disk. */
-  private @Nullable Written ingestVersions(
-      Flush flush, Parallel start, @Nullable FlushCollapse collapse, FlushIndexer indexer) {
+  private @Nullable FlushIngestion ingest(
+      Flush flush, Parallel start, RangeMap<PruneRule> rules, @Nullable FlushCollapse collapse) {
     ImmutableMemTables immutable = flush.memTables();
+    FlushIndexer indexer =
+        indexers.begin(rules, flushed, FlushIndexer.Records.of(flush), start::join);
     try (SstIngestion history = storage.ingest(ColumnFamily.VERSIONS);
         SstIngestion current = storage.ingest(ColumnFamily.CURRENT);
         var files =
             new FlushIngestion(
-                tables,
-                history,
-                current,
-                flush,
-                garbage,
-                cache,
-                lookups(isCacheCurrent),
-                collapse == null ? null : safePoint)) {
+                tables, history, current, flush, garbage, cache, isCacheCurrent, collapse)) {
       isCacheCurrent = false;
-      FlushIngestion.Writer first = files.newWriter(indexer.newWriter());
-      var lower = new VersionWriter(first, collapse);
-      var upper =
-          new VersionWriter(
-              immutable.isLarge() ? files.newWriter(indexer.newWriter()) : first, collapse);
-      var deletes = new RangeDeleteExpander(tables, immutable, first);
+      FlushIngestion.Writer lower = files.newWriter(indexer.newWriter());
+      var deletes = new RangeDeleteExpander(tables, immutable, lower);
       if (immutable.deletedRanges().isEmpty()) {
-        immutable.forEachKey(lower, upper);
+        immutable.forEachKey(
+            lower, immutable.isLarge() ? files.newWriter(indexer.newWriter()) : lower);
       } else {
-        deletes.writeAmong(lower);
+        deletes.writeAll();
       }
       if (!files.finish()) {
         return null;
@@ -235,49 +204,7 @@ public final class Flusher {
       indexer.countKeys(immutable, deletes::keysChangedBy);
       indexer.finish();
       files.commit();
-      return new Written(
-          lower.keys + upper.keys,
-          lower.written + upper.written + deletes.written(),
-          lower.collapsed + upper.collapsed,
-          history.bytes() + current.bytes());
-    }
-  }
-
-  /** After a failed attempt, the cache may differ from the current table. */
-  private Supplier<CurrentLookup> lookups(boolean mayUseCache) {
-    return () -> new CurrentLookup(tables, mayUseCache ? cache : null);
-  }
-
-  /** Writes and counts the retained versions of the keys that it visits. */
-  private static final class VersionWriter implements KeyVisitor {
-    private final FlushIngestion.Writer rows;
-    private final @Nullable FlushCollapse collapse;
-    private long keys;
-    private long written;
-    private long collapsed;
-
-    VersionWriter(FlushIngestion.Writer rows, @Nullable FlushCollapse collapse) {
-      this.rows = rows;
-      this.collapse = collapse;
-    }
-
-    @Override
-    public void visit(Key key, List<VersionNode> newestFirst) {
-      keys++;
-      if (collapse == null || newestFirst.size() == 1) {
-        for (int i = 0; i < newestFirst.size(); i++) {
-          put(key, newestFirst.get(i));
-        }
-        return;
-      }
-      long before = written;
-      var _ = collapse.forEachKept(key, newestFirst, version -> put(key, version));
-      collapsed += newestFirst.size() - (written - before);
-    }
-
-    private void put(Key key, VersionNode version) {
-      rows.put(key, version.revision(), version.value());
-      written++;
+      return files;
     }
   }
 }

@@ -2,7 +2,7 @@ package io.varve.mvcc.flush;
 
 import io.varve.log.LogRecord;
 import io.varve.memtable.ImmutableMemTables;
-import io.varve.memtable.ImmutableMemTables.KeyVisitor;
+import io.varve.memtable.VersionNode;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.ScanOptions;
@@ -12,6 +12,7 @@ import io.varve.storage.MeteredIterator;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -43,8 +44,6 @@ final class RangeDeleteExpander {
   /** The number of versions of each commit that deletes a range, by revision. */
   private final Map<Long, Long> versionCounts = new HashMap<>();
 
-  private long written;
-
   /** A flushed key that is not deleted, and the revision that wrote it. */
   private record Live(Key key, long revision) {}
 
@@ -56,25 +55,30 @@ final class RangeDeleteExpander {
     this.ranges = new ArrayDeque<>(immutable.deletedRanges().ranges());
   }
 
-  /**
-   * Passes the versions of the memtables to {@code versions}, and writes the tombstones among them.
-   */
-  void writeAmong(KeyVisitor versions) {
+  /** Writes the versions of the memtables, and the tombstones among them. */
+  void writeAll() {
     immutable.forEachRecord(
         logged -> {
           if (!logged.deletedRanges().isEmpty()) {
             versionCounts.put(logged.revision(), 0L);
           }
         });
-    KeyVisitor both =
-        (key, newestFirst) -> {
-          writeBelow(key);
-          newestFirst.forEach(version -> count(version.revision()));
-          versions.visit(key, newestFirst);
-          writeAt(key, newestFirst.getLast().revision());
-        };
-    immutable.forEachKey(both, both);
-    writeRest();
+    immutable.forEachKey(this::writeUpTo, this::writeUpTo);
+    while (next() != null) {
+      write(live.remove(), Long.MAX_VALUE);
+    }
+  }
+
+  private void writeUpTo(Key key, List<VersionNode> newestFirst) {
+    Live next = next();
+    for (; next != null && next.key.compareTo(key) < 0; next = next()) {
+      write(live.remove(), Long.MAX_VALUE);
+    }
+    newestFirst.forEach(version -> count(version.revision()));
+    target.visit(key, newestFirst);
+    if (next != null && next.key.equals(key)) {
+      write(live.remove(), newestFirst.getLast().revision()); // deleted before its new versions
+    }
   }
 
   private void count(long revision) {
@@ -88,42 +92,11 @@ final class RangeDeleteExpander {
         : Objects.requireNonNull(versionCounts.get(logged.revision()));
   }
 
-  /** Writes the tombstones of the keys below {@code key}. */
-  private void writeBelow(Key key) {
-    for (Live next = next(); next != null && next.key.compareTo(key) < 0; next = next()) {
-      write(live.remove(), Long.MAX_VALUE);
-    }
-  }
-
-  /**
-   * Writes the tombstone of {@code key} if it was deleted before {@code oldest}, which is the key's
-   * first new version.
-   */
-  private void writeAt(Key key, long oldest) {
-    Live next = next();
-    if (next != null && next.key.equals(key)) {
-      write(live.remove(), oldest);
-    }
-  }
-
-  /** Writes the tombstones of all keys that are left. */
-  private void writeRest() {
-    while (next() != null) {
-      write(live.remove(), Long.MAX_VALUE);
-    }
-  }
-
-  /** The number of tombstones written. */
-  long written() {
-    return written;
-  }
-
   private void write(Live flushed, long below) {
     long deleted = immutable.firstRangeDelete(flushed.key, flushed.revision, below);
     if (deleted != 0) {
       target.put(flushed.key, deleted, null);
       count(deleted);
-      written++;
     }
   }
 

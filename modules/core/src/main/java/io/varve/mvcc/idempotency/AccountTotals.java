@@ -2,12 +2,14 @@ package io.varve.mvcc.idempotency;
 
 import io.varve.model.StoreErrors;
 import io.varve.model.capacity.IdempotencyAccount;
+import io.varve.mvcc.idempotency.IdempotencyTable.Total;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,20 +35,8 @@ final class AccountTotals {
   /** Has only the accounts that have a record. */
   private final Map<IdempotencyAccount, Total> byAccount = new ConcurrentHashMap<>();
 
-  private final AtomicLong slotCount = new AtomicLong();
-  private final AtomicLong slotBytes = new AtomicLong();
+  private final AtomicReference<Total> slots = new AtomicReference<>(Total.NONE);
   private final AtomicLong firstRevision = new AtomicLong(Long.MAX_VALUE);
-
-  private record Total(long count, long bytes) {
-    static final Total NONE = new Total(0, 0);
-
-    /** Returns null if no record is left. */
-    @Nullable Total plus(Total more) {
-      return count + more.count == 0 && bytes + more.bytes == 0
-          ? null
-          : new Total(count + more.count, bytes + more.bytes);
-    }
-  }
 
   void add(CommittedIdempotencyRecord entry) {
     firstRevision.accumulateAndGet(entry.revision(), Math::min);
@@ -61,34 +51,26 @@ final class AccountTotals {
 
   private void change(CommittedIdempotencyRecord entry, int sign) {
     long rowBytes = IdempotencyRowCodec.rowBytes(entry.record());
-    change(IdempotencyAccount.of(entry.record()), sign, sign * rowBytes);
+    change(IdempotencyAccount.of(entry.record()), new Total(sign, sign * rowBytes));
   }
 
-  private void change(IdempotencyAccount account, long moreRecords, long moreBytes) {
+  private void change(IdempotencyAccount account, Total more) {
     if (account.equals(IdempotencyAccount.DEFAULT)) {
       return;
     }
-    byAccount.merge(account, new Total(moreRecords, moreBytes), Total::plus);
+    byAccount.merge(account, more, Total::plus);
+    byAccount.remove(account, Total.NONE);
     if (account.isOfSlots()) {
-      slotCount.addAndGet(moreRecords);
-      slotBytes.addAndGet(moreBytes);
+      slots.accumulateAndGet(more, Total::plus);
     }
   }
 
-  long count(IdempotencyAccount account) {
-    return byAccount.getOrDefault(account, Total.NONE).count;
+  Total of(IdempotencyAccount account) {
+    return byAccount.getOrDefault(account, Total.NONE);
   }
 
-  long bytes(IdempotencyAccount account) {
-    return byAccount.getOrDefault(account, Total.NONE).bytes;
-  }
-
-  long slotCount() {
-    return slotCount.get();
-  }
-
-  long slotBytes() {
-    return slotBytes.get();
+  Total ofSlots() {
+    return slots.get();
   }
 
   /**
@@ -101,7 +83,7 @@ final class AccountTotals {
     row.put(total).putLong(firstRevision.get());
     for (IdempotencyAccount account :
         byAccount.keySet().stream()
-            .filter(one -> count(one) > 0)
+            .filter(one -> of(one).count() > 0)
             .sorted(Comparator.comparingLong(IdempotencyAccount::number))
             .toList()) {
       if (account.isOlder()) {
@@ -109,7 +91,7 @@ final class AccountTotals {
       } else {
         row.putShort(LONG_NUMBER).putLong(account.number());
       }
-      row.putLong(count(account)).putLong(bytes(account));
+      row.put(of(account).encode());
     }
     return row.position() == HEAD_BYTES ? null : Arrays.copyOf(row.array(), row.position());
   }
@@ -128,7 +110,7 @@ final class AccountTotals {
       short first = fields.getShort();
       long number = first == LONG_NUMBER ? fields.getLong() : first;
       requireReadable(number >= 0 && fields.remaining() >= 2 * Long.BYTES);
-      totals.change(new IdempotencyAccount(number), fields.getLong(), fields.getLong());
+      totals.change(new IdempotencyAccount(number), new Total(fields.getLong(), fields.getLong()));
     }
     return totals;
   }

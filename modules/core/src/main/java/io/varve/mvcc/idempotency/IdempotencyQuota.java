@@ -6,6 +6,7 @@ import io.varve.model.capacity.IdempotencyAccount;
 import io.varve.model.capacity.TableUsage;
 import io.varve.mvcc.idempotency.IdempotencyTable.Total;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /**
  * Decides which callers may add idempotency records, by their shares of the limits. Thread-safe.
@@ -30,8 +31,8 @@ public final class IdempotencyQuota {
    */
   public boolean hasCapacity(IdempotencyAccount account) {
     return account.isOfSlots()
-        ? hasCount(account, limits.maxSlots())
-        : hasCount(account, limits.maxCount()) && hasBytes(account, limits.maxBytes());
+        ? hasRoom(account, Total::count, limits.maxSlots(), 0)
+        : hasCapacityBeside(account, 0);
   }
 
   /** Throws {@code STORE_UNAVAILABLE} unless {@code account} may add a record. */
@@ -46,8 +47,8 @@ public final class IdempotencyQuota {
    * store the outcomes of {@code open} transactions.
    */
   public boolean hasCapacityBeside(IdempotencyAccount account, long open) {
-    return hasCount(account, limits.maxCount(), open)
-        && hasBytes(account, limits.maxBytes(), open * OUTCOME_BYTES);
+    return hasRoom(account, Total::count, limits.maxCount(), open)
+        && hasRoom(account, Total::bytes, limits.maxBytes(), open * OUTCOME_BYTES);
   }
 
   /** Throws {@code STORE_UNAVAILABLE} unless {@link #hasCapacityBeside} holds. */
@@ -62,7 +63,7 @@ public final class IdempotencyQuota {
    * records.
    */
   public void requireCapacityForLarge(IdempotencyAccount account) {
-    if (!hasBytes(account, limits.maxBytes() - limits.maxBytes() / 4)) {
+    if (!hasBytesFor(account, limits.maxBytes() / 4)) {
       throw full(account);
     }
   }
@@ -72,36 +73,21 @@ public final class IdempotencyQuota {
    * quarter, so that clients with slots can begin transactions while new slots are refused.
    */
   public boolean hasSlotForCommit(IdempotencyAccount slots) {
-    return hasCount(slots, limits.maxSlots() + Math.ceilDiv(limits.maxSlots(), 4));
+    return hasRoom(slots, Total::count, limits.maxSlots() + Math.ceilDiv(limits.maxSlots(), 4), 0);
   }
 
   /** Returns whether {@code account} stays within its share if it adds {@code moreBytes}. */
   public boolean hasBytesFor(IdempotencyAccount account, long moreBytes) {
-    return hasBytes(account, limits.maxBytes() - moreBytes);
+    return hasRoom(account, Total::bytes, limits.maxBytes() - moreBytes, 0);
   }
 
-  private boolean hasCount(IdempotencyAccount account, long limit) {
-    return hasCount(account, limit, 0);
-  }
-
-  private boolean hasCount(IdempotencyAccount account, long limit, long promised) {
+  private boolean hasRoom(
+      IdempotencyAccount account, ToLongFunction<Total> measure, long limit, long promised) {
     return CallerShare.allows(
         account.isAnonymous(),
-        table.used(account.isOfSlots()).count() + promised,
+        measure.applyAsLong(table.used(account.isOfSlots())) + promised,
         limit,
-        () -> table.usedBy(account).count() + promised);
-  }
-
-  private boolean hasBytes(IdempotencyAccount account, long limit) {
-    return hasBytes(account, limit, 0);
-  }
-
-  private boolean hasBytes(IdempotencyAccount account, long limit, long promised) {
-    return CallerShare.allows(
-        account.isAnonymous(),
-        table.used(account.isOfSlots()).bytes() + promised,
-        limit,
-        () -> table.usedBy(account).bytes() + promised);
+        () -> measure.applyAsLong(table.usedBy(account)) + promised);
   }
 
   private StoreException full(IdempotencyAccount account) {

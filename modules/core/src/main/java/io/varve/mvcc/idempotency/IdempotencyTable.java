@@ -1,5 +1,7 @@
 package io.varve.mvcc.idempotency;
 
+import static io.varve.mvcc.idempotency.IdempotencyRowCodec.rowBytes;
+
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.clock.ClockGap;
 import io.varve.log.LogRecord;
@@ -172,12 +174,8 @@ public final class IdempotencyTable implements Table {
       if (before != null) {
         recentAccounts.remove(before);
       }
-      recentBytes.addAndGet(bytesOf(entry) - (before == null ? 0 : bytesOf(before.record())));
+      recentBytes.addAndGet(rowBytes(entry) - (before == null ? 0 : rowBytes(before.record())));
     }
-  }
-
-  private static long bytesOf(IdempotencyRecord entry) {
-    return IdempotencyRowCodec.rowBytes(entry);
   }
 
   /**
@@ -212,17 +210,12 @@ public final class IdempotencyTable implements Table {
 
   /** Returns the total of the slots, or the total of all other records. */
   Total used(boolean ofSlots) {
-    AccountTotals rows = accounts;
-    long slots = rows.slotCount() + recentAccounts.slotCount();
-    long slotBytes = rows.slotBytes() + recentAccounts.slotBytes();
-    return ofSlots ? new Total(slots, slotBytes) : new Total(count() - slots, bytes() - slotBytes);
+    Total slots = accounts.ofSlots().plus(recentAccounts.ofSlots());
+    return ofSlots ? slots : new Total(count() - slots.count(), bytes() - slots.bytes());
   }
 
   Total usedBy(IdempotencyAccount account) {
-    AccountTotals rows = accounts;
-    return new Total(
-        rows.count(account) + recentAccounts.count(account),
-        rows.bytes(account) + recentAccounts.bytes(account));
+    return accounts.of(account).plus(recentAccounts.of(account));
   }
 
   /** Notes that a record was refused, and returns the ms until the first record expires. */
@@ -271,7 +264,7 @@ public final class IdempotencyTable implements Table {
     accounts = charged;
     for (CommittedIdempotencyRecord entry : flushed) {
       if (recent.remove(entry.record().id(), entry)) {
-        recentBytes.addAndGet(-bytesOf(entry.record()));
+        recentBytes.addAndGet(-rowBytes(entry.record()));
         recentAccounts.remove(entry);
       }
     }
@@ -355,7 +348,7 @@ public final class IdempotencyTable implements Table {
         if (wanted == null) {
           ENDS.delete(RECORDS.delete(changes, rowKey(id)), endKey(stored));
           charged.remove(stored);
-          next = next.plus(new Total(-1, -bytesOf(stored.record())));
+          next = next.plus(new Total(-1, -rowBytes(stored.record())));
         } else if (!Arrays.equals(wanted, stored.record().content())) {
           RECORDS.put(
               changes, rowKey(id), IdempotencyRowCodec.encodeRow(withContent(stored, wanted)));

@@ -41,9 +41,7 @@ public final class ChangeIndex {
   public void align(long flushed) {
     IndexState stored = IndexState.read(storage);
     if (stored.upTo() != flushed) {
-      var rows = new StorageBatch();
-      stored.endingAt(flushed).addTo(rows);
-      storage.write(rows);
+      storage.write(stored.endingAt(flushed).addTo(new StorageBatch()));
     }
     var _ =
         delete(
@@ -78,9 +76,7 @@ public final class ChangeIndex {
   /** Counts removed versions. Their entries stay until the next {@link IndexRebuild}. */
   public void countRemoved(long versions) {
     if (versions > 0) {
-      var rows = new StorageBatch();
-      IndexState.read(storage).afterRemoval(versions).addTo(rows);
-      storage.write(rows);
+      storage.write(IndexState.read(storage).afterRemoval(versions).addTo(new StorageBatch()));
     }
   }
 

@@ -57,10 +57,11 @@ record IndexState(
     return new IndexState(none.upTo, none.upTo, none.upTo, none, 0, 0, 0);
   }
 
-  void addTo(StorageBatch rows) {
+  /** Adds the row. Returns {@code rows}. */
+  StorageBatch addTo(StorageBatch rows) {
     FieldWriter out = new FieldWriter().number(coveredAfter).number(previous).number(upTo);
     out.number(rebuilt.number).number(rebuilt.upTo).number(entries).number(removed).number(flushes);
-    STATE.set(rows, out.toBytes());
+    return STATE.set(rows, out.toBytes());
   }
 
   /**

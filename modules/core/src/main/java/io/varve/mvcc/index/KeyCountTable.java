@@ -69,7 +69,7 @@ public record KeyCountTable(StorageService storage) implements Table {
       out.list(
           counts.stream().filter(Count::hasJobs).toList(),
           count -> out.number(count.revision - after));
-      COUNTS.put(rows, key(upTo), out.toBytes());
+      COUNTS.put(rows, COUNTS.key(upTo), out.toBytes());
     }
   }
 
@@ -80,7 +80,7 @@ public record KeyCountTable(StorageService storage) implements Table {
       StorageBatch rows, ImmutableMemTables immutable, ToLongFunction<LogRecord> keysOf) {
     long after = immutable.oldestFirst().getFirst().records().get(0).previous();
     try (StorageIterator left = COUNTS.iterate(storage)) {
-      for (left.seek(key(after + 1)); left.valid(); left.next()) {
+      for (left.seek(COUNTS.key(after + 1)); left.valid(); left.next()) {
         COUNTS.delete(rows, left.key());
         Row.decode(left.key(), left.value()).addUpTo(after, rows);
       }
@@ -136,7 +136,7 @@ public record KeyCountTable(StorageService storage) implements Table {
     try (StorageIterator found = COUNTS.iterate(storage)) {
       var changes = new StorageBatch();
       long next = Math.max(position, sweep.from());
-      found.seek(key(next));
+      found.seek(COUNTS.key(next));
       for (int read = 0;
           read < sweep.maxRows() && next < sweep.below() && found.valid();
           read++, found.next()) {
@@ -151,9 +151,5 @@ public record KeyCountTable(StorageService storage) implements Table {
       changes.writeTo(storage);
       return found.valid() && next < sweep.below() ? next : 0;
     }
-  }
-
-  private static byte[] key(long revision) {
-    return COUNTS.key(revision);
   }
 }

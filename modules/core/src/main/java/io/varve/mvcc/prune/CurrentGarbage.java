@@ -20,8 +20,7 @@ final class CurrentGarbage {
   CurrentGarbage(StorageService storage, MetaRow row) {
     this.storage = storage;
     this.row = row;
-    byte[] stored = row.get(storage);
-    this.range = stored == null ? Range.NONE : Range.decode(stored);
+    this.range = Range.decode(row.get(storage));
   }
 
   synchronized Range range() {

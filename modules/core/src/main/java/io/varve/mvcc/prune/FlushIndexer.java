@@ -3,7 +3,6 @@ package io.varve.mvcc.prune;
 import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.memtable.ImmutableMemTables;
-import io.varve.memtable.MemTable;
 import io.varve.model.Key;
 import io.varve.model.capacity.HeapShare;
 import io.varve.model.history.RangeMap;
@@ -43,12 +42,11 @@ public final class FlushIndexer {
       LongAccumulator lastCommit = new LongAccumulator(Math::max, 0);
       immutable.forEachRecord(
           logged -> lastCommit.accumulate(logged instanceof Commit ? logged.revision() : 0));
-      long versions = immutable.oldestFirst().stream().mapToLong(MemTable::versions).sum();
       return new Records(
           immutable.firstRevision(),
           lastCommit.get(),
           immutable.lastRevision(),
-          (double) flush.historyBytes() / Math.max(1, versions));
+          (double) flush.historyBytes() / Math.max(1, immutable.versionCount()));
     }
   }
 
@@ -108,7 +106,8 @@ public final class FlushIndexer {
     writers.forEach(writer -> writer.run.finish());
     List<PendingFlush> pending = new ArrayList<>();
     for (int i = 0; i < ranges.size(); i++) {
-      long bytes = historyBytes(i);
+      int range = i;
+      long bytes = (long) writers.stream().mapToDouble(writer -> writer.historyBytes[range]).sum();
       if (bytes > 0) {
         pending.add(new PendingFlush(ranges.get(i).id, flush.first, flush.lastCommit, 0, bytes));
       }
@@ -116,10 +115,6 @@ public final class FlushIndexer {
     changes.completeRun(
         rows, flush.last, writers.stream().mapToLong(writer -> writer.run.entries()).sum());
     pruneProgress.add(rows, pending, flush.last);
-  }
-
-  private long historyBytes(int range) {
-    return (long) writers.stream().mapToDouble(writer -> writer.historyBytes[range]).sum();
   }
 
   private synchronized void addChunk(byte[] key, byte[] value) {

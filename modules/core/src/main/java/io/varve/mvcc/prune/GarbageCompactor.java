@@ -94,7 +94,10 @@ public final class GarbageCompactor {
           .array();
     }
 
-    static Range decode(byte[] row) {
+    static Range decode(byte @Nullable [] row) {
+      if (row == null) {
+        return NONE;
+      }
       ByteBuffer fields = ByteBuffer.wrap(row);
       long bytes = fields.getLong();
       int lastAt = fields.getInt() + fields.position();
@@ -108,8 +111,7 @@ public final class GarbageCompactor {
   public GarbageCompactor(StorageService storage, LongSupplier removedMetaBytes) {
     this.storage = storage;
     this.removedMetaBytes = removedMetaBytes;
-    byte[] stored = PRUNED.get(storage);
-    this.pruned = stored == null ? Range.NONE : Range.decode(stored);
+    this.pruned = Range.decode(PRUNED.get(storage));
     this.shrunk = new CurrentGarbage(storage, SHRUNK);
     this.finishedJobs = new CurrentGarbage(storage, FINISHED_JOBS);
   }
@@ -167,22 +169,15 @@ public final class GarbageCompactor {
 
   /** Whether a compaction is worth its cost, and fits into {@code freeBytes} of the disk. */
   public boolean isWorthCompacting(long freeBytes) {
-    return isCurrentDue(shrunk, freeBytes)
-        || isCurrentDue(finishedJobs, freeBytes)
-        || areVersionsDue(freeBytes)
+    return isDue(ColumnFamily.CURRENT, shrunk.range(), freeBytes)
+        || isDue(ColumnFamily.CURRENT, finishedJobs.range(), freeBytes)
+        || isDue(ColumnFamily.VERSIONS, pruned(), freeBytes)
         || isMetaDue(0, freeBytes);
   }
 
-  private boolean isCurrentDue(CurrentGarbage part, long freeBytes) {
-    Range range = part.range();
+  private boolean isDue(ColumnFamily family, Range range, long freeBytes) {
     return range.bytes >= MIN_BYTES
-        && isWorthwhile(range.bytes, sstBytes(ColumnFamily.CURRENT, range), freeBytes);
-  }
-
-  private boolean areVersionsDue(long freeBytes) {
-    Range range = pruned();
-    return range.bytes >= MIN_BYTES
-        && isWorthwhile(range.bytes, sstBytes(ColumnFamily.VERSIONS, range), freeBytes);
+        && isWorthwhile(range.bytes, sstBytes(family, range), freeBytes);
   }
 
   private boolean isMetaDue(long versionBytes, long freeBytes) {
@@ -215,13 +210,14 @@ public final class GarbageCompactor {
    */
   public void compact(long freeBytes) {
     for (CurrentGarbage part : List.of(shrunk, finishedJobs)) {
-      if (isCurrentDue(part, freeBytes)) {
-        Range range = part.range();
+      Range range = part.range();
+      if (isDue(ColumnFamily.CURRENT, range, freeBytes)) {
         storage.compact(ColumnFamily.CURRENT, range.first, range.last);
         part.subtract(range);
       }
     }
-    long versionBytes = areVersionsDue(freeBytes) ? compactVersions(false) : 0;
+    long versionBytes =
+        isDue(ColumnFamily.VERSIONS, pruned(), freeBytes) ? compactVersions(false) : 0;
     // The expiries of those versions may have been removed before the last start.
     if (isMetaDue(versionBytes, freeBytes)) {
       compactMeta();

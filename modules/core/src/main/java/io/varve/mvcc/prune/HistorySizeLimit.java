@@ -5,7 +5,6 @@ import io.varve.model.history.RangeMap;
 import io.varve.model.history.RetentionPolicy;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -152,15 +151,11 @@ public record HistorySizeLimit(
   }
 
   private long pendingBytesUpTo(RangeProgress progress, long revision) {
-    LongAdder bytes = new LongAdder();
-    pruneProgress.visit(
-        PendingFlush.key(progress.id, progress.position, 0),
-        flush -> {
-          boolean isDue = flush.rangeId() == progress.id && flush.last() <= revision;
-          bytes.add(isDue ? flush.bytes() : 0);
-          return isDue;
-        });
-    return bytes.sum();
+    return pruneProgress
+        .flushes(progress.id, progress.position, flush -> flush.last() <= revision)
+        .stream()
+        .mapToLong(PendingFlush::bytes)
+        .sum();
   }
 
   private long storedBytes(List<RangeProgress> ranges, RangeMap<RetentionPolicy.Applied> rules) {
@@ -199,11 +194,9 @@ public record HistorySizeLimit(
     }
     List<Span> pending = new ArrayList<>();
     if (!isExempt) {
-      pruneProgress.visit(
-          PendingFlush.key(progress.id, progress.position, 0),
-          flush ->
-              flush.rangeId() == progress.id
-                  && pending.add(new Span(flush.first() - 1, flush.last(), flush.bytes())));
+      for (PendingFlush flush : pruneProgress.flushes(progress.id, progress.position, _ -> true)) {
+        pending.add(new Span(flush.first() - 1, flush.last(), flush.bytes()));
+      }
     }
     Span retained = new Span(progress.removedTo, progress.position, progress.retainedBytes);
     return new History(retained, pending, cutoff, limit);

@@ -82,7 +82,9 @@ final class OneTimePrune {
     var task = new PruneStep.Task(range, rule, Revision.MAX_VALUE, PruneStep.Count.NONE, true);
     KeyRange rest = range;
     while (rest != null && run.yieldAndCheckTime()) {
-      rest = step.scan(rest, task, run, _ -> {}).rest();
+      PruneStep.KeyPage page = step.firstKeys(rest);
+      var _ = step.run(page.keys(), task, run, _ -> {});
+      rest = page.rest();
     }
     return rest == null;
   }
@@ -111,7 +113,7 @@ final class OneTimePrune {
    * still protects some of these versions.
    */
   boolean erase(Erasure erasure, PruneRun run) {
-    KeyRanges keys = KeyRanges.of(List.of(erasure.range()));
+    KeyRanges keys = KeyRanges.of(erasure.range());
     Progress progress =
         new Progress(new PruneOrder(0, null, keys, 1, erasure.upTo(), erasure.upTo()));
     while (!progress.rest.isEmpty()) {
@@ -168,12 +170,13 @@ final class OneTimePrune {
         new PruneStep.Task(
             first, PruneRule.of(at.order), at.order.upTo(), PruneStep.Count.NONE, false);
     long removed = run.versions();
-    PruneStep.Scanned page = step.scan(first, task, run, _ -> {});
+    PruneStep.KeyPage page = step.firstKeys(first);
+    boolean isHeldBack = step.run(page.keys(), task, run, _ -> {}).isHeldBack();
     hasRemoved |= run.versions() > removed;
     if (page.rest() != null) {
       rest.add(page.rest());
     }
-    return new Progress(at.order, KeyRanges.of(rest), at.isHeldBack || page.result().isHeldBack());
+    return new Progress(at.order, KeyRanges.of(rest), at.isHeldBack || isHeldBack);
   }
 
   private boolean isWaiting(PruneOrder order) {

@@ -5,7 +5,6 @@ import io.varve.storage.StorageBatch;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A flush whose writes to one range of the policy prune has yet to evaluate. The change index has
@@ -35,11 +34,8 @@ record PendingFlush(long rangeId, long first, long last, long sequence, long byt
     return FLUSHES.iterate(storage);
   }
 
-  /** Returns the flush at the position of {@code rows}, or null at the end. */
-  static @Nullable PendingFlush at(StorageIterator rows) {
-    if (!rows.valid()) {
-      return null;
-    }
+  /** Returns the flush at the position of {@code rows}. */
+  static PendingFlush at(StorageIterator rows) {
     ByteBuffer key = FLUSHES.suffix(rows.key(), 3 * Long.BYTES);
     ByteBuffer head = FLUSHES.fields(rows.value(HEAD_BYTES), HEAD_BYTES);
     return new PendingFlush(

@@ -5,7 +5,6 @@ import io.varve.model.Revision;
 import io.varve.mvcc.index.FirstKeys;
 import io.varve.mvcc.index.IndexReader;
 import io.varve.storage.StorageBatch;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -30,9 +29,9 @@ final class PruneBatch {
   private final PruneRule rule;
 
   /** The flushes that end at or below the cutoff. */
-  private final List<PendingFlush> due = new ArrayList<>();
+  private final List<PendingFlush> due;
 
-  private long dueBytes;
+  private int taken;
   private long after = Long.MAX_VALUE;
   private long upTo;
   private boolean isFull;
@@ -44,23 +43,23 @@ final class PruneBatch {
     this.progress = progress;
     this.rule = rule;
     this.rest = progress.range;
-    pruneProgress.visit(PendingFlush.key(progress.id, progress.position, 0), this::take);
+    this.due =
+        pruneProgress.flushes(progress.id, progress.position, this::take).stream()
+            .filter(flush -> flush.last() <= rule.cutoff().highest())
+            .toList();
   }
 
   private boolean take(PendingFlush flush) {
-    if (flush.rangeId() != progress.id || flush.first() > rule.cutoff().highest()) {
+    if (flush.first() > rule.cutoff().highest()) {
       return false;
     }
-    isFull = flush.last() > upTo && due.size() >= MAX_FLUSHES;
+    isFull = flush.last() > upTo && taken >= MAX_FLUSHES;
     if (isFull) {
       return false;
     }
     after = Math.min(after, flush.first() - 1);
     upTo = flush.last();
-    if (upTo <= rule.cutoff().highest()) {
-      due.add(flush);
-      dueBytes += flush.bytes();
-    }
+    taken++;
     return true;
   }
 
@@ -99,7 +98,7 @@ final class PruneBatch {
         rows,
         now -> {
           now.addRetained(retainedBytes);
-          now.consume(dueTo, dueBytes, rule.cutoff());
+          now.consume(dueTo, due.stream().mapToLong(PendingFlush::bytes).sum(), rule.cutoff());
         });
     return false;
   }

@@ -3,10 +3,12 @@ package io.varve.mvcc.prune;
 import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.Revision;
 import io.varve.model.Value;
 import io.varve.model.history.RangeMap;
 import io.varve.model.history.SafePointSummary;
 import io.varve.model.history.TemporaryKeys;
+import io.varve.mvcc.expiry.Expiry;
 import io.varve.mvcc.read.HeldRevisions;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.MeteredIterator;
@@ -29,6 +31,9 @@ final class PrunePlan {
   /** The number of versions that are evaluated before a waiting flush may run. */
   static final int VERSIONS_PER_STEP = 10 * KEYS_PER_STEP;
 
+  /** Heap that a row takes beside its bytes, or an expiry beside its key. */
+  private static final int OVERHEAD_BYTES = 48;
+
   /** Heap of an entry of {@link #held}, which shares its key with the candidates. */
   private static final int HELD_KEY_BYTES = 40;
 
@@ -42,7 +47,15 @@ final class PrunePlan {
     static final Position START = new Position(0, null);
   }
 
-  final PendingRemovals removals = new PendingRemovals();
+  /** The rows to remove with one ingestion, sorted. */
+  final List<byte[]> removals = new ArrayList<>();
+
+  /** The size of these rows and their values. */
+  long removedBytes;
+
+  /** The rows of the expiry table that are removed together with the versions. */
+  final List<Expiry> expiries = new ArrayList<>();
+
   final List<HeldKeyTable.HeldKey> held = new ArrayList<>();
 
   /** The safe points that the removals require. */
@@ -63,6 +76,7 @@ final class PrunePlan {
   private int index;
   private @Nullable RetentionFilter unfinished;
   private int versionsLeft;
+  private long rowBytes;
 
   /** The number of removals that were collected before the current key. */
   private int removalsBeforeKey;
@@ -94,7 +108,8 @@ final class PrunePlan {
 
   /** Returns the heap that the removals and the held keys take. */
   long heapBytes() {
-    return removals.heapBytes() + (long) held.size() * HELD_KEY_BYTES;
+    long overhead = ((long) removals.size() + expiries.size()) * OVERHEAD_BYTES;
+    return rowBytes + overhead + (long) held.size() * HELD_KEY_BYTES;
   }
 
   Position position() {
@@ -143,7 +158,10 @@ final class PrunePlan {
       }
     }
     if (filter.dropsTombstone()) {
-      removals.addTombstone(removalsBeforeKey, VersionedKeyCodec.encode(key, filter.tombstone()));
+      byte[] tombstone = VersionedKeyCodec.encode(key, filter.tombstone());
+      removals.add(removalsBeforeKey, tombstone);
+      rowBytes += tombstone.length;
+      removedBytes += tombstone.length + 1;
     }
     return true;
   }
@@ -158,7 +176,7 @@ final class PrunePlan {
 
   private RetentionFilter begin(Key key, byte[] prefix, ForwardCursor rows) {
     RetentionFilter filter = new RetentionFilter(ruleOf(key), snapshots.apply(key));
-    removalsBeforeKey = removals.count();
+    removalsBeforeKey = removals.size();
     byte[] newest = rows.firstAtOrAbove(prefix);
     if (newest != null
         && VersionedKeyCodec.belongsTo(newest, prefix)
@@ -185,7 +203,12 @@ final class PrunePlan {
             || (successor == filter.tombstone()
                 && TemporaryKeys.isLeased(VersionValueCodec.contentType(value)));
     if (filter.drops(revision, VersionValueCodec.renewedRevision(value), isTemporary)) {
-      removals.add(key, row, bytes, expiresAtMs);
+      removals.add(row);
+      rowBytes += row.length;
+      removedBytes += bytes;
+      if (expiresAtMs != Value.NEVER) {
+        expiries.add(new Expiry(expiresAtMs, new Revision(revision), key));
+      }
       safePoints.add(key, successor);
       retainedBytes -= successor <= task.count().countedTo() ? bytes : 0;
       return;

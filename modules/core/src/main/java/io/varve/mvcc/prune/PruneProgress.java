@@ -14,7 +14,6 @@ import io.varve.storage.StorageService;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.atomic.DoubleAdder;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -63,7 +62,10 @@ public final class PruneProgress {
       RangeProgress progress =
           before.indexedTo < flushed ? null : find(before.ranges, part.range());
       if (progress != null && before.indexedTo > flushed) {
-        removeAbove(rows, progress, flushed);
+        for (PendingFlush flush : flushes(progress.id, flushed + 1, _ -> true)) {
+          flush.delete(rows);
+          progress.pendingBytes = Math.max(0, progress.pendingBytes - flush.bytes());
+        }
       }
       aligned.add(progress == null ? new RangeProgress(nextId++, part.range(), flushed) : progress);
     }
@@ -71,18 +73,6 @@ public final class PruneProgress {
       write(rows, new State(flushed, nextId, aligned));
     }
     return aligned;
-  }
-
-  private void removeAbove(StorageBatch rows, RangeProgress progress, long flushed) {
-    visit(
-        PendingFlush.key(progress.id, flushed + 1, 0),
-        flush -> {
-          if (flush.rangeId() == progress.id) {
-            flush.delete(rows);
-            progress.pendingBytes = Math.max(0, progress.pendingBytes - flush.bytes());
-          }
-          return flush.rangeId() == progress.id;
-        });
   }
 
   /**
@@ -170,34 +160,32 @@ public final class PruneProgress {
 
   private Size size(RangeProgress progress, long bySize) {
     // The flushes within which the cutoff lies stay, although a part of their history is gone.
-    DoubleAdder gone = new DoubleAdder();
+    double gone = 0;
     if (bySize > progress.position) {
-      visit(
-          PendingFlush.key(progress.id, bySize + 1, 0),
-          flush -> {
-            boolean isCut = flush.rangeId() == progress.id && flush.first() <= bySize;
-            double share = (bySize - flush.first() + 1.0) / (flush.last() - flush.first() + 1);
-            gone.add(isCut ? share * flush.bytes() : 0);
-            return isCut;
-          });
+      for (PendingFlush cut : flushes(progress.id, bySize + 1, flush -> flush.first() <= bySize)) {
+        gone += (bySize - cut.first() + 1.0) / (cut.last() - cut.first() + 1) * cut.bytes();
+      }
     }
-    long bytes = progress.pendingBytes + progress.retainedBytes - gone.longValue();
+    long bytes = progress.pendingBytes + progress.retainedBytes - (long) gone;
     return new Size(Math.max(0, bytes), Math.max(progress.removedTo, bySize));
   }
 
   /**
-   * Visits the flushes from a key on, in order: by range, and then oldest first. Stops when {@code
-   * visitor} returns false.
+   * Returns the flushes of a range that end at or above {@code from}, oldest first, for as long as
+   * they are {@code wanted}.
    */
-  void visit(byte[] from, Predicate<PendingFlush> visitor) {
+  List<PendingFlush> flushes(long rangeId, long from, Predicate<PendingFlush> wanted) {
+    List<PendingFlush> found = new ArrayList<>();
     try (StorageIterator rows = PendingFlush.iterate(storage)) {
-      rows.seek(from);
-      PendingFlush flush = PendingFlush.at(rows);
-      while (flush != null && visitor.test(flush)) {
-        rows.next();
-        flush = PendingFlush.at(rows);
+      for (rows.seek(PendingFlush.key(rangeId, from, 0)); rows.valid(); rows.next()) {
+        PendingFlush flush = PendingFlush.at(rows);
+        if (flush.rangeId() != rangeId || !wanted.test(flush)) {
+          break;
+        }
+        found.add(flush);
       }
     }
+    return found;
   }
 
   /** Deletes some flushes of ranges that no longer exist. Returns whether there may be more. */
@@ -219,15 +207,15 @@ public final class PruneProgress {
   /** Adds deletes for the flushes of ids in [from, to). Returns whether that has filled a step. */
   private boolean addDeletes(StorageBatch orphans, long from, long to) {
     try (var rows = new MeteredIterator(PendingFlush.iterate(storage))) {
-      rows.seek(PendingFlush.key(from, 0, 0));
-      PendingFlush flush = PendingFlush.at(rows);
-      while (flush != null && flush.rangeId() < to) {
+      for (rows.seek(PendingFlush.key(from, 0, 0)); rows.valid(); rows.next()) {
+        PendingFlush flush = PendingFlush.at(rows);
+        if (flush.rangeId() >= to) {
+          break;
+        }
         flush.delete(orphans);
         if (orphans.mutations().size() >= DELETES_PER_WRITE || rows.isStepFull()) {
           return true;
         }
-        rows.next();
-        flush = PendingFlush.at(rows);
       }
       return false;
     }

@@ -47,10 +47,10 @@ final class PruneRun {
     return this;
   }
 
-  void count(long evaluatedKeys, PendingRemovals removals) {
+  void count(long evaluatedKeys, PrunePlan plan) {
     keys += evaluatedKeys;
-    versions += removals.count();
-    bytes += removals.range().bytes();
+    versions += plan.removals.size();
+    bytes += plan.removedBytes;
   }
 
   /**

@@ -85,18 +85,6 @@ public record PruneStep(
    */
   record Result(long retainedBytes, boolean isHeldBack) {}
 
-  /** A page of a scan that was evaluated. {@code rest} is what is left of the range, or null. */
-  record Scanned(Result result, @Nullable KeyRange rest) {}
-
-  /**
-   * Evaluates the first keys of {@code rest}, as {@link #run} does. A scan by the policy, an order,
-   * an erasure and a dry run all repeat this step, and differ in the progress that they store.
-   */
-  Scanned scan(KeyRange rest, Task task, PruneRun run, Consumer<HeldKeyTable.HeldKey> onHeld) {
-    KeyPage page = firstKeys(rest);
-    return new Scanned(run(page.keys(), task, run, onHeld), page.rest());
-  }
-
   /**
    * Evaluates all of the sorted keys, removes the versions that are no longer needed, and reports
    * the keys that snapshots protect. Waiting flushes run between the steps.
@@ -116,10 +104,10 @@ public record PruneStep(
       }
       SafePoints needed = plan.safePoints.toSafePoints();
       if (task.isDry() || published.raise(needed).equals(published) || raise(needed, snapshots)) {
-        if (plan.removals.count() > 0 && !task.isDry()) {
-          remove(plan.removals);
+        if (!plan.removals.isEmpty() && !task.isDry()) {
+          remove(plan);
         }
-        run.count(plan.position().index() - at.index(), plan.removals);
+        run.count(plan.position().index() - at.index(), plan);
         retainedBytes += plan.retainedBytes;
         isHeldBack |= plan.holdsValues;
         plan.held.forEach(onHeld);
@@ -146,15 +134,17 @@ public record PruneStep(
                     .isEmpty());
   }
 
-  private void remove(PendingRemovals removals) {
+  private void remove(PrunePlan plan) {
     try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
       safePoint.addTo(files);
-      removals.rows().forEach(files::delete);
+      plan.removals.forEach(files::delete);
       // First: after a crash, only the versions lead to them.
-      expiries.removePruned(removals.expiries());
+      expiries.removePruned(plan.expiries);
       files.commit();
     }
-    garbage.add(removals.range());
+    garbage.add(
+        new GarbageCompactor.Range(
+            plan.removedBytes, plan.removals.getFirst(), plan.removals.getLast()));
   }
 
   /**

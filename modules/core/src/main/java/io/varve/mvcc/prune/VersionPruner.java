@@ -1,7 +1,6 @@
 package io.varve.mvcc.prune;
 
 import io.varve.model.Key;
-import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.history.RangeMap;
 import io.varve.storage.StorageBatch;
@@ -66,10 +65,14 @@ final class VersionPruner {
     long versions = storage.stats().estimatedVersions();
     List<BooleanSupplier> tasks = new ArrayList<>();
     for (int i = 0; i < ranges.size(); i++) {
-      PruneRule rule = rules.parts().get(i).value();
-      var range = new RangePruner(ranges.get(i), rule.atMost(flushed), run);
-      tasks.add(range::nextBatchPage);
-      tasks.add(() -> range.nextScanPage(versions));
+      long id = ranges.get(i).id;
+      PruneRule rule = rules.parts().get(i).value().atMost(flushed);
+      if (ranges.get(i).keepVersions != rule.keepVersions()) {
+        pruneProgress.update(
+            id, new StorageBatch(), now -> now.useKeepVersions(rule.keepVersions()));
+      }
+      tasks.add(() -> nextBatchPage(id, rule, run));
+      tasks.add(() -> nextScanPage(id, rule, versions, run));
     }
     tasks.add(() -> retryReleased(rules, run));
     tasks.add(pruneProgress::deleteOrphans);
@@ -107,79 +110,57 @@ final class VersionPruner {
       if (!done.isEmpty()) {
         List<Key> keys = done.stream().map(HeldKeyTable.HeldKey::key).sorted().distinct().toList();
         var count = new PruneStep.Count(progress.position, 0, 0);
+        var task =
+            new PruneStep.Task(progress.range, part.value(), Revision.MAX_VALUE, count, false);
         var held = new HeldKeyTable.Update(storage, done, run);
-        PruneStep.Result result =
-            step.run(keys, task(progress.range, part.value(), count), run, held::add);
+        long retained = step.run(keys, task, run, held::add).retainedBytes();
         StorageBatch rows = held.finish(new StorageBatch());
-        pruneProgress.update(progress.id, rows, now -> now.addRetained(result.retainedBytes()));
+        pruneProgress.update(progress.id, rows, now -> now.addRetained(retained));
       }
     }
     return released.isFull();
   }
 
-  private static PruneStep.Task task(KeyRange range, PruneRule rule, PruneStep.Count count) {
-    return new PruneStep.Task(range, rule, Revision.MAX_VALUE, count, false);
+  private @Nullable RangeProgress progressOf(long id) {
+    return pruneProgress.ranges().stream().filter(one -> one.id == id).findAny().orElse(null);
   }
 
-  /** The work of one run in one range. */
-  private final class RangePruner {
-    private final long id;
-    private final KeyRange range;
-    private final PruneRule rule;
-    private final PruneRun run;
-
-    RangePruner(RangeProgress progress, PruneRule rule, PruneRun run) {
-      this.id = progress.id;
-      this.range = progress.range;
-      this.rule = rule;
-      this.run = run;
-
-      if (progress.keepVersions != rule.keepVersions()) {
-        pruneProgress.update(
-            id, new StorageBatch(), now -> now.useKeepVersions(rule.keepVersions()));
-      }
+  /** Evaluates the next keys of the flushes that are due. Returns whether there may be more. */
+  private boolean nextBatchPage(long id, PruneRule rule, PruneRun run) {
+    RangeProgress progress = rule.equals(evaluatedWith.get(id)) ? null : progressOf(id);
+    if (progress == null) {
+      return false;
     }
-
-    private @Nullable RangeProgress progress() {
-      RangeProgress progress = PruneProgress.find(pruneProgress.ranges(), range);
-      return progress == null || progress.id != id ? null : progress;
+    PruneBatch begun = unfinished.remove(id);
+    PruneBatch batch =
+        begun != null && begun.isAllowedBy(rule)
+            ? begun
+            : new PruneBatch(pruneProgress, progress, rule);
+    if (batch.evaluateNextPage(step, run)) {
+      unfinished.put(id, batch);
+    } else if (batch.isLastOf(rule)) {
+      evaluatedWith.put(id, rule);
+      return false;
     }
+    return true;
+  }
 
-    /** Evaluates the next keys of the flushes that are due. Returns whether there may be more. */
-    boolean nextBatchPage() {
-      RangeProgress progress = rule.equals(evaluatedWith.get(id)) ? null : progress();
-      if (progress == null) {
-        return false;
-      }
-      PruneBatch begun = unfinished.remove(id);
-      PruneBatch batch =
-          begun != null && begun.isAllowedBy(rule)
-              ? begun
-              : new PruneBatch(pruneProgress, progress, rule);
-      if (batch.evaluateNextPage(step, run)) {
-        unfinished.put(id, batch);
-      } else if (batch.isLastOf(rule)) {
-        evaluatedWith.put(id, rule);
-        return false;
-      }
-      return true;
+  /** Evaluates the next keys of a scan, if a scan is due. Returns whether there may be more. */
+  private boolean nextScanPage(long id, PruneRule rule, long versions, PruneRun run) {
+    RangeProgress progress = progressOf(id);
+    RangeProgress.Scan scan = progress == null ? null : progress.scanFor(rule.cutoff(), versions);
+    if (progress == null || scan == null) {
+      return false;
     }
-
-    /** Evaluates the next keys of a scan, if a scan is due. Returns whether there may be more. */
-    boolean nextScanPage(long versions) {
-      RangeProgress progress = progress();
-      RangeProgress.Scan scan = progress == null ? null : progress.scanFor(rule.cutoff(), versions);
-      if (scan == null) {
-        return false;
-      }
-      var count = new PruneStep.Count(0, 0, scan.countTo());
-      var held = new HeldKeyTable.Update(storage, List.of(), run);
-      PruneStep.Scanned page = step.scan(scan.rest(), task(range, rule, count), run, held::add);
-      pruneProgress.update(
-          id,
-          held.finish(new StorageBatch()),
-          now -> now.advance(scan, page.rest(), rule.cutoff(), page.result().retainedBytes()));
-      return true;
-    }
+    var count = new PruneStep.Count(0, 0, scan.countTo());
+    var task = new PruneStep.Task(progress.range, rule, Revision.MAX_VALUE, count, false);
+    PruneStep.KeyPage page = step.firstKeys(scan.rest());
+    var held = new HeldKeyTable.Update(storage, List.of(), run);
+    long retained = step.run(page.keys(), task, run, held::add).retainedBytes();
+    pruneProgress.update(
+        id,
+        held.finish(new StorageBatch()),
+        now -> now.advance(scan, page.rest(), rule.cutoff(), retained));
+    return true;
   }
 }

@@ -234,17 +234,11 @@ public final class CommitReader {
   }
 
   private KeyRanges keysOf(FlushedCommit.Keys found, long revision, KeyRanges among) {
-    KeyRanges known =
-        keysOf(found.first(), found.rest() == null ? List.of() : List.of(found.rest()));
+    Stream<KeyRange> first = found.first().stream().map(write -> KeyRange.single(write.key()));
+    KeyRanges known = KeyRanges.of(Stream.concat(first, Stream.ofNullable(found.rest())).toList());
     // Without a key of its own, a reader must not learn whether other keys were pruned.
     boolean isComplete = found.isComplete() && (!known.isEmpty() || among.cover(KeyRange.ALL));
     return (isComplete ? known : known.union(prunedBy(revision))).intersection(among);
-  }
-
-  private static KeyRanges keysOf(List<KeyWrite> writes, List<KeyRange> ranges) {
-    return KeyRanges.of(
-        Stream.concat(writes.stream().map(write -> KeyRange.single(write.key())), ranges.stream())
-            .toList());
   }
 
   /** Returns the keys that may have lost a version of this revision. */

@@ -171,10 +171,7 @@ public final class FlushedCursor {
   }
 
   private boolean inRange() {
-    if (!rows.valid()) {
-      return false;
-    }
-    return Arrays.compareUnsigned(rows.key(), from) >= 0;
+    return rows.valid() && Arrays.compareUnsigned(rows.key(), from) >= 0;
   }
 
   private void take(byte[] taken) {

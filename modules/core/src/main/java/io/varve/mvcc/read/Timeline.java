@@ -132,7 +132,7 @@ public final class Timeline {
     if (range != null) {
       try (StorageIterator rows = snapshots.scan().tables().iterateAll(range)) {
         rows.seek(position == null ? VersionedKeyCodec.lowerBound(range) : position);
-        position = read(rows, range);
+        position = read(rows);
       } catch (StoreException e) {
         throw snapshots.damage().note(e);
       }
@@ -147,15 +147,12 @@ public final class Timeline {
   }
 
   /** Returns the first row of the range that is left, or null. */
-  private byte @Nullable [] read(StorageIterator rows, KeyRange range) {
-    byte[] end = VersionedKeyCodec.upperBound(range);
+  private byte @Nullable [] read(StorageIterator rows) {
     byte[] previous = {};
     int skipped = 0;
     for (int count = 0; rows.valid(); count++) {
       byte[] row = rows.key();
-      if (end != null && Arrays.compareUnsigned(row, end) >= 0) {
-        return null;
-      } else if (count == STEP_ROWS) {
+      if (count == STEP_ROWS) {
         return row;
       }
       long revision = VersionedKeyCodec.revision(row);

@@ -1,12 +1,9 @@
 package io.varve.mvcc.schema;
 
+import io.varve.log.codec.FieldReader;
 import io.varve.log.codec.FieldWriter;
-import io.varve.log.codec.Varints;
 import io.varve.model.Revision;
 import io.varve.model.history.Attribution;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -88,36 +85,31 @@ final class AuthorBlock {
     return row.toBytes();
   }
 
-  /** Returns the commits of a row, oldest first. Throws {@code STORAGE_CORRUPTED}. */
-  static List<Attributed> decode(byte[] encoded) {
+  /** Returns the commits of a row, oldest first. */
+  static List<Attributed> read(FieldReader in) {
     List<Attributed> commits = new ArrayList<>();
     List<String> texts = new ArrayList<>();
-    ByteBuffer fields = ByteBuffer.wrap(encoded);
     long revision = 0;
-    try {
-      do {
-        long head = Varints.get(fields);
-        if (head < 2 || head / 2 > Revision.MAX_VALUE - revision) {
-          throw AuthorTable.damaged(null);
-        }
-        revision += head / 2;
-        String author = text(fields, texts);
-        String message = head % 2 == 0 ? null : text(fields, texts);
-        commits.add(new Attributed(revision, new Attribution(author, message)));
-      } while (fields.hasRemaining());
-    } catch (BufferUnderflowException | IllegalArgumentException e) {
-      throw AuthorTable.damaged(e);
-    }
+    do {
+      long head = in.number();
+      if (head < 2 || head / 2 > Revision.MAX_VALUE - revision) {
+        throw new IllegalArgumentException("The revision is out of range.");
+      }
+      revision += head / 2;
+      String author = text(in, texts);
+      String message = head % 2 == 0 ? null : text(in, texts);
+      commits.add(new Attributed(revision, new Attribution(author, message)));
+    } while (in.hasMore());
     return commits;
   }
 
-  private static @Nullable String text(ByteBuffer fields, List<String> texts) {
-    long number = Varints.get(fields);
+  private static @Nullable String text(FieldReader in, List<String> texts) {
+    long number = in.number();
     if (number < 0 || number > texts.size() + 1L) {
-      throw AuthorTable.damaged(null);
+      throw new IllegalArgumentException("The row has no such text.");
     }
     if (number > texts.size()) {
-      texts.add(new String(Varints.getBytes(fields), StandardCharsets.UTF_8));
+      texts.add(in.text());
     }
     return number == 0 ? null : texts.get((int) number - 1);
   }

@@ -4,7 +4,6 @@ import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.memtable.AppendOnlyList;
 import io.varve.memtable.MemTable;
-import io.varve.model.api.StoreException;
 import io.varve.model.history.Attribution;
 import io.varve.mvcc.schema.AuthorBlock.Attributed;
 import io.varve.mvcc.table.Flush;
@@ -77,12 +76,12 @@ public record AuthorTable(StorageService storage) implements Table {
     LongPredicate stays = revision -> revision < from || revision >= below || isKept.test(revision);
     try (StorageIterator found = AUTHORS.iterate(storage)) {
       long next = from;
-      found.seek(key(from));
+      found.seek(AUTHORS.key(from));
       for (int read = 0; next < below && found.valid(); read++) {
         if (read == maxRows) {
           return next;
         }
-        List<Attributed> all = AuthorBlock.decode(found.value());
+        List<Attributed> all = AUTHORS.decode(found.value(), AuthorBlock::read);
         List<Attributed> kept = all.stream().filter(one -> stays.test(one.revision())).toList();
         if (kept.size() < all.size()) {
           AuthorBlock block = new AuthorBlock();
@@ -98,18 +97,14 @@ public record AuthorTable(StorageService storage) implements Table {
 
   private static void put(StorageBatch rows, AuthorBlock block) {
     if (!block.isEmpty()) {
-      AUTHORS.put(rows, key(block.lastRevision()), block.encode());
+      AUTHORS.put(rows, AUTHORS.key(block.lastRevision()), block.encode());
     }
-  }
-
-  static StoreException damaged(@Nullable Throwable cause) {
-    return AUTHORS.damaged(cause);
   }
 
   /** Returns the attribution of a flushed commit, or null if none is kept. Takes one seek. */
   public @Nullable Attribution find(long revision) {
     StorageRow row = AUTHORS.ceiling(storage, revision);
-    return row == null ? null : find(AuthorBlock.decode(row.value()), revision);
+    return row == null ? null : find(AUTHORS.decode(row.value(), AuthorBlock::read), revision);
   }
 
   private static @Nullable Attribution find(List<Attributed> block, long revision) {
@@ -152,13 +147,13 @@ public record AuthorTable(StorageService storage) implements Table {
     }
 
     private void load(long revision) {
-      rows.seek(key(revision));
+      rows.seek(AUTHORS.key(revision));
       boolean isFound = rows.valid();
-      block = isFound ? AuthorBlock.decode(rows.value()) : List.of();
+      block = isFound ? AUTHORS.decode(rows.value(), AuthorBlock::read) : List.of();
       to = isFound ? block.getLast().revision() : Long.MAX_VALUE;
       from = isFound ? Math.min(revision, block.getFirst().revision()) : revision;
       if (from == revision) { // in a gap, which the next revisions probably share
-        rows.seekForPrev(key(revision - 1));
+        rows.seekForPrev(AUTHORS.key(revision - 1));
         from = rows.valid() ? AUTHORS.numberIn(rows.key()) + 1 : 0;
       }
     }
@@ -167,9 +162,5 @@ public record AuthorTable(StorageService storage) implements Table {
     public void close() {
       rows.close();
     }
-  }
-
-  private static byte[] key(long revision) {
-    return AUTHORS.key(revision);
   }
 }

@@ -1,7 +1,5 @@
 package io.varve.mvcc.schema;
 
-import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The version of a store's on-disk format, and the row of {@code meta} that records it.
@@ -43,14 +41,5 @@ public final class StoreFormat {
   /** Returns the key of the row, which is the same in every version. */
   public static byte[] key() {
     return StoreMeta.formatKey();
-  }
-
-  static byte[] row(int version) {
-    return ByteBuffer.allocate(Integer.BYTES).putInt(version).array();
-  }
-
-  /** Reads the row, or returns 0 if it is missing. Throws {@code STORAGE_CORRUPTED}. */
-  public static int versionIn(byte @Nullable [] row) {
-    return StoreMeta.formatIn(row);
   }
 }

@@ -64,7 +64,7 @@ public record StoreMeta(StorageService storage) {
     byte[] id = STORE_ID.get(storage);
     if (format == null && id == null) {
       StorageBatch rows = new StorageBatch();
-      FORMAT.set(rows, StoreFormat.row(formatOfNewStore));
+      FORMAT.set(rows, formatRow(formatOfNewStore));
       STORE_ID.set(rows, ascii(idOfNewStore.text()));
       storage.write(rows);
       return idOfNewStore;
@@ -107,12 +107,17 @@ public record StoreMeta(StorageService storage) {
     return formatIn(FORMAT.get(storage));
   }
 
-  static int formatIn(byte @Nullable [] row) {
+  private static byte[] formatRow(int version) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(version).array();
+  }
+
+  /** Reads the row of the format, or returns 0 if it is missing. */
+  public static int formatIn(byte @Nullable [] row) {
     return row == null ? 0 : FORMAT.fields(row, Integer.BYTES).getInt();
   }
 
   void writeFormat(int version) {
-    FORMAT.write(storage, StoreFormat.row(version));
+    FORMAT.write(storage, formatRow(version));
   }
 
   /** Writes a row again as it is, to check that writes succeed. */

@@ -89,7 +89,7 @@ public record TimeIndex(StorageService storage) implements Table {
    */
   public @Nullable Row removeAbove(StorageBatch rows, long revision) {
     try (StorageIterator found = SECONDS.iterate(storage)) {
-      found.seekForPrev(key(Long.MAX_VALUE));
+      found.seekForPrev(SECONDS.key(Long.MAX_VALUE));
       Row row = row(found);
       while (row != null && row.commits().lastRevision() > revision) {
         found.prev();
@@ -99,7 +99,7 @@ public record TimeIndex(StorageService storage) implements Table {
           put(rows, row);
           return row;
         }
-        SECONDS.delete(rows, key(row.second()));
+        SECONDS.delete(rows, SECONDS.key(row.second()));
         row = before;
       }
       return row;
@@ -109,7 +109,7 @@ public record TimeIndex(StorageService storage) implements Table {
   /** The newest revision in the index; 0 if there is none. Its row is never removed by prune. */
   public long lastRevision() {
     try (StorageIterator rows = SECONDS.iterate(storage)) {
-      rows.seekForPrev(key(Long.MAX_VALUE));
+      rows.seekForPrev(SECONDS.key(Long.MAX_VALUE));
       return rows.valid() ? lastRevision(rows) : 0;
     }
   }
@@ -118,7 +118,7 @@ public record TimeIndex(StorageService storage) implements Table {
   public void extendTo(StorageBatch rows, long revision, long nowMs) {
     long timeMs = Math.max(nowMs, timeOf(lastRevision()));
     long second = timeMs / MS_PER_SECOND;
-    byte[] known = SECONDS.get(storage, key(second));
+    byte[] known = SECONDS.get(storage, SECONDS.key(second));
     TimeIndexRow commits = known == null ? new TimeIndexRow() : TimeIndexRow.decode(known);
     commits.add((int) (timeMs % MS_PER_SECOND), revision);
     put(rows, new Row(second, commits));
@@ -126,7 +126,7 @@ public record TimeIndex(StorageService storage) implements Table {
 
   private static void put(StorageBatch rows, @Nullable Row row) {
     if (row != null) {
-      SECONDS.put(rows, key(row.second()), row.commits().encode());
+      SECONDS.put(rows, SECONDS.key(row.second()), row.commits().encode());
     }
   }
 
@@ -141,7 +141,7 @@ public record TimeIndex(StorageService storage) implements Table {
     }
     long second = timeMs / MS_PER_SECOND;
     try (StorageIterator rows = SECONDS.iterate(storage)) {
-      rows.seekForPrev(key(second));
+      rows.seekForPrev(SECONDS.key(second));
       if (rows.valid() && second(rows) == second) {
         int millisecond = (int) (timeMs % MS_PER_SECOND);
         long last = TimeIndexRow.decode(rows.value()).lastRevisionAt(millisecond);
@@ -195,7 +195,7 @@ public record TimeIndex(StorageService storage) implements Table {
 
     private void find(long revision) {
       if (found == null) {
-        rows.seekForPrev(key(Long.MAX_VALUE));
+        rows.seekForPrev(SECONDS.key(Long.MAX_VALUE));
         if (!rows.valid() || lastRevision(rows) < revision) {
           return;
         }
@@ -205,7 +205,7 @@ public record TimeIndex(StorageService storage) implements Table {
       long step = 1; // grows: the next version is often near
       while (low < high) {
         long middle = Math.max((low + high) >>> 1, high - step);
-        rows.seekForPrev(key(middle));
+        rows.seekForPrev(SECONDS.key(middle));
         if (rows.valid() && lastRevision(rows) >= revision) {
           high = second(rows);
           step *= 2;
@@ -213,7 +213,7 @@ public record TimeIndex(StorageService storage) implements Table {
           low = middle + 1;
         }
       }
-      rows.seek(key(high));
+      rows.seek(SECONDS.key(high));
       found = row(rows);
       rows.prev();
       lastBeforeFound = rows.valid() ? lastRevision(rows) : 0;
@@ -242,9 +242,9 @@ public record TimeIndex(StorageService storage) implements Table {
     long reached = 0;
     int read = 0;
     try (StorageIterator rows = SECONDS.iterate(storage)) {
-      rows.seekForPrev(key(Math.max(0, fromSecond - 1)));
+      rows.seekForPrev(SECONDS.key(Math.max(0, fromSecond - 1)));
       long previous = fromSecond > 0 && rows.valid() ? lastRevision(rows) : 0;
-      rows.seek(key(fromSecond));
+      rows.seek(SECONDS.key(fromSecond));
       for (Row row = row(rows); row != null && read < sweep.maxRows(); row = row(rows), read++) {
         rows.next();
         if (!rows.valid() || lastRevision(rows) >= sweep.below()) {
@@ -267,7 +267,7 @@ public record TimeIndex(StorageService storage) implements Table {
 
   private static void replace(StorageBatch rows, Row row) {
     if (row.commits().isEmpty()) {
-      SECONDS.delete(rows, key(row.second()));
+      SECONDS.delete(rows, SECONDS.key(row.second()));
     } else {
       put(rows, row);
     }
@@ -279,10 +279,6 @@ public record TimeIndex(StorageService storage) implements Table {
    */
   public long thinnedTo() {
     return THINNED.getLong(storage);
-  }
-
-  private static byte[] key(long second) {
-    return SECONDS.key(second);
   }
 
   private static long second(StorageIterator rows) {

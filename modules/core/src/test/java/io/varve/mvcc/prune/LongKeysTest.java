@@ -88,7 +88,7 @@ final class LongKeysTest {
 
     assertThat(plan.step(storage)).isTrue();
 
-    assertThat(plan.removals.count()).isBetween(1, KEYS_PER_STEP);
+    assertThat(plan.removals.size()).isBetween(1, KEYS_PER_STEP);
   }
 
   @Test
