@@ -3,7 +3,7 @@ package io.varve.offline;
 import io.varve.model.Key;
 import io.varve.mvcc.coordination.CoordinationTable;
 import io.varve.mvcc.schema.CurrentRow;
-import io.varve.mvcc.schema.VersionRowKeys;
+import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageFile;
 import io.varve.storage.rocksdb.RocksDbStorageService;
@@ -36,13 +36,13 @@ final class SstDamage {
     LongSummaryStatistics revisions = new LongSummaryStatistics();
     Consumer<byte[]> note =
         row -> {
-          if (VersionRowKeys.key(row) != null) {
-            revisions.accept(VersionRowKeys.revision(row));
+          if (VersionedKeyCodec.userKey(row) != null) {
+            revisions.accept(VersionedKeyCodec.revision(row));
           }
         };
     StorageFile.Rows lost = storage.locateDamage(file.name(), all, note);
-    Key last = VersionRowKeys.key(lost.last());
-    Key first = VersionRowKeys.key(lost.first());
+    Key last = VersionedKeyCodec.userKey(lost.last());
+    Key first = VersionedKeyCodec.userKey(lost.first());
     String keys =
         last == null
             ? "No key. The damage is in the records of the flushed revision and the"

@@ -104,17 +104,15 @@ final class MaintenanceCoordinator {
 
   /** Frees the heap that the memtables take: by a flush, unless {@link RunEviction} suffices. */
   FlushResult freeHeap() {
-    stepLock.lock();
-    try {
-      state.requireLive();
-      if (flusher.eviction().tryEvict(logSync::awaitVisible, logSync::syncLocally)) {
-        commits.signalCapacity();
-        return FlushResult.none(new Revision(flushed()));
-      }
-      return flush();
-    } finally {
-      stepLock.unlock();
-    }
+    return betweenSteps(
+        () -> {
+          state.requireLive();
+          if (!flusher.eviction().tryEvict(logSync::awaitVisible, logSync::syncLocally)) {
+            return flush();
+          }
+          commits.signalCapacity();
+          return FlushResult.none(new Revision(flushed()));
+        });
   }
 
   /**
@@ -130,7 +128,7 @@ final class MaintenanceCoordinator {
       if (order != null && request.clearsLog() && log.bounds().base() < order.cutoff()) {
         sealLog();
       }
-      return pruneInSteps(request, order);
+      return betweenSteps(() -> pruneInSteps(request, order));
     } finally {
       pruneLock.unlock();
     }
@@ -153,17 +151,12 @@ final class MaintenanceCoordinator {
   }
 
   private PruneResult pruneInSteps(PruneRequest request, @Nullable PruneOrder order) {
-    stepLock.lock();
-    try {
-      state.requireLive();
-      postponement.beforePrune();
-      PruneResult result =
-          pruner.prune(request, retention.plan(request, order, flushed()), this::yieldToFlush);
-      retention.measureBacklog();
-      return result;
-    } finally {
-      stepLock.unlock();
-    }
+    state.requireLive();
+    postponement.beforePrune();
+    PruneResult result =
+        pruner.prune(request, retention.plan(request, order, flushed()), this::yieldToFlush);
+    retention.measureBacklog();
+    return result;
   }
 
   /**

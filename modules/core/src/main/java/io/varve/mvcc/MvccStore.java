@@ -46,25 +46,19 @@ import org.jspecify.annotations.Nullable;
 public final class MvccStore implements AutoCloseable {
 
   final StoreParts parts;
-  private final StoreCompaction compaction;
   private final StoreExpiries expiries;
-  private final StoreIntegrity integrity;
   private final StoreMetadata metadata;
   private final Eraser eraser;
   private final Tags tags;
   private final IdempotencyQuota idempotencyQuota;
-  private final KeyCounter keyCounter;
   private final Supplier<@Nullable ReopenState> reopenState;
 
   /** Creates a store from parts that have already been recovered. */
   MvccStore(StoreParts parts, Supplier<@Nullable ReopenState> reopenState) {
     this.parts = parts;
     this.reopenState = reopenState;
-    this.compaction = new StoreCompaction(parts);
     this.expiries = new StoreExpiries(parts);
-    this.integrity = new StoreIntegrity(parts);
     this.metadata = new StoreMetadata(parts);
-    this.keyCounter = new KeyCounter(parts.snapshots);
     this.idempotencyQuota =
         new IdempotencyQuota(parts.idempotency, parts.settings.limits().idempotency());
     this.eraser = new Eraser(this);
@@ -330,7 +324,7 @@ public final class MvccStore implements AutoCloseable {
   }
 
   public StoreCompaction compaction() {
-    return compaction;
+    return new StoreCompaction(parts);
   }
 
   public StoreExpiries expiries() {
@@ -338,7 +332,7 @@ public final class MvccStore implements AutoCloseable {
   }
 
   public StoreIntegrity integrity() {
-    return integrity;
+    return new StoreIntegrity(parts);
   }
 
   public StoreMetadata metadata() {
@@ -350,7 +344,7 @@ public final class MvccStore implements AutoCloseable {
   }
 
   public KeyCounter keyCounter() {
-    return keyCounter;
+    return new KeyCounter(parts.snapshots);
   }
 
   public StoreStatus status() {

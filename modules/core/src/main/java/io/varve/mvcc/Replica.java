@@ -144,6 +144,6 @@ public final class Replica {
 
   /** Deletes the position, on stable storage, because the store is no longer part of a cluster. */
   public void deletePosition() {
-    parts.meta.deletePosition();
+    parts.meta.writePosition(null);
   }
 }

@@ -186,7 +186,7 @@ final class StoreRecovery {
 
   private void prepareToWrite() {
     if (parts.meta.position() != null) {
-      parts.meta.deletePosition(); // the cluster will not have what is written here
+      parts.meta.writePosition(null); // the cluster will not have what is written here
     }
     if (plan.lost() != null) {
       if (!parts.lost.ranges().contains(plan.lost())) {

@@ -59,13 +59,11 @@ public final class FlushIndexer {
      */
     public FlushIndexer begin(
         RangeMap<?> ranges, long flushed, Records flush, Runnable beforeWrite) {
-      return new FlushIndexer(storage, changes, progress, ranges, flushed, flush, beforeWrite);
+      return new FlushIndexer(this, ranges, flushed, flush, beforeWrite);
     }
   }
 
-  private final StorageService storage;
-  private final PruneProgress pruneProgress;
-  private final ChangeIndex changes;
+  private final Factory store;
   private final Records flush;
   private final Runnable beforeWrite;
   private final List<RangeProgress> ranges;
@@ -74,20 +72,12 @@ public final class FlushIndexer {
   private StorageBatch rows = new StorageBatch();
 
   FlushIndexer(
-      StorageService storage,
-      ChangeIndex changes,
-      PruneProgress pruneProgress,
-      RangeMap<?> ranges,
-      long flushed,
-      Records flush,
-      Runnable beforeWrite) {
-    this.beforeWrite = beforeWrite;
-    this.storage = storage;
-    this.pruneProgress = pruneProgress;
-    this.changes = changes;
+      Factory store, RangeMap<?> ranges, long flushed, Records flush, Runnable beforeWrite) {
+    this.store = store;
     this.flush = flush;
-    this.ranges = pruneProgress.align(ranges, flushed);
-    changes.align(flushed);
+    this.beforeWrite = beforeWrite;
+    this.ranges = store.progress.align(ranges, flushed);
+    store.changes.align(flushed);
   }
 
   /** Returns a writer for rising keys. A second writer takes higher keys. */
@@ -98,7 +88,7 @@ public final class FlushIndexer {
 
   /** Notes how many keys each record has changed. Must be called after the writers. */
   public void countKeys(ImmutableMemTables immutable, ToLongFunction<LogRecord> keysOf) {
-    new KeyCountTable(storage).addFlushed(rows, immutable, keysOf);
+    new KeyCountTable(store.storage).addFlushed(rows, immutable, keysOf);
   }
 
   /** Stores the rest of the index. Must be called after the writers, and before the ingestion. */
@@ -112,22 +102,22 @@ public final class FlushIndexer {
         pending.add(new PendingFlush(ranges.get(i).id, flush.first, flush.lastCommit, 0, bytes));
       }
     }
-    changes.completeRun(
+    store.changes.completeRun(
         rows, flush.last, writers.stream().mapToLong(writer -> writer.run.entries()).sum());
-    pruneProgress.add(rows, pending, flush.last);
+    store.progress.add(rows, pending, flush.last);
   }
 
   private synchronized void addChunk(byte[] key, byte[] value) {
     if (ChangeIndex.putChunk(rows, key, value).bytes() >= MAX_UNWRITTEN_BYTES) {
       beforeWrite.run();
-      storage.write(rows);
+      store.storage.write(rows);
       rows = new StorageBatch();
     }
   }
 
   /** Notes the versions of rising keys, the newest version of each key first. */
   public final class Writer {
-    private final RunWriter run = changes.newWriter(flush.last, FlushIndexer.this::addChunk);
+    private final RunWriter run = store.changes.newWriter(flush.last, FlushIndexer.this::addChunk);
     private int range;
 
     /** For each range, the bytes of entries, tombstones and superseded versions. */

@@ -264,8 +264,13 @@ public final class CommitReader {
   private @Nullable Commit find(Revision revision, KeyRanges shown) {
     // In this order: a commit leaves the memtables only after it is in the log.
     Commit commit = memTables.commit(revision.value());
-    if (commit == null) {
-      commit = logged(revision);
+    if (commit == null && revision.value() > 0) {
+      LogBounds bounds = log.bounds();
+      if (revision.value() <= bounds.base()) {
+        long oldest = bounds.first() == 0 ? bounds.base() + 1 : bounds.first();
+        throw StoreErrors.commitTrimmed(revision, new Revision(oldest));
+      }
+      commit = log.get(revision.value());
     }
     if (commit == null && (revision.value() == 0 || shown.cover(KeyRange.ALL))) {
       throw StoreErrors.noSuchCommit(revision);
@@ -297,15 +302,6 @@ public final class CommitReader {
         deletedRanges,
         writes.stream().limit(maxWrites).toList(),
         writes.size() > maxWrites);
-  }
-
-  private @Nullable Commit logged(Revision revision) {
-    LogBounds bounds = log.bounds();
-    if (revision.value() > 0 && revision.value() <= bounds.base()) {
-      long oldest = bounds.first() == 0 ? bounds.base() + 1 : bounds.first();
-      throw StoreErrors.commitTrimmed(revision, new Revision(oldest));
-    }
-    return revision.value() == 0 ? null : log.get(revision.value());
   }
 
   /** Prevents the log after {@code revision} from being trimmed, for a later reader. */

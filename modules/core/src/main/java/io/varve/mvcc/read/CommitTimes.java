@@ -39,11 +39,6 @@ public record CommitTimes(MemTables memTables, Watermarks watermarks, TimeIndex 
     return index.lastRevision() == 0 ? first : Instant.ofEpochMilli(index.timeOf(1));
   }
 
-  /** Begins to look up the commit times of flushed revisions. */
-  TimeIndex.Search searchFlushed() {
-    return index.search();
-  }
-
   /** Returns the last visible revision committed at or before {@code timeMs}; 0 if none was. */
   public long lastRevisionAt(long timeMs) {
     for (MemTable memTable : memTables.view().unflushed()) {

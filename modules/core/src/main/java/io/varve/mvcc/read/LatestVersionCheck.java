@@ -67,16 +67,11 @@ public final class LatestVersionCheck implements AutoCloseable {
    * because the key has a later version or no version.
    */
   public boolean isReplaced(Expiry expiry) {
-    long revision = expiry.revision().value();
-    if (revision > snapshot) {
+    if (expiry.revision().value() > snapshot) {
       return false;
     }
-    VersionNode unflushed = findUnflushed(expiry.key(), snapshot);
-    if (unflushed != null) {
-      return unflushed.revision() != revision;
-    }
-    moveTo(VersionedKeyCodec.encode(expiry.key(), snapshot));
-    return !Arrays.equals(row, VersionedKeyCodec.encode(expiry.key(), revision));
+    Change newest = version(expiry.key(), snapshot, true);
+    return newest == null || !newest.revision().equals(expiry.revision());
   }
 
   /** Returns the entry of {@code key}, expired or not, or null. Its value may be a renewal. */

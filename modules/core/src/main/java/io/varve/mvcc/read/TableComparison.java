@@ -1,6 +1,5 @@
 package io.varve.mvcc.read;
 
-import io.varve.log.codec.VersionValueCodec;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
@@ -12,6 +11,7 @@ import io.varve.mvcc.index.IndexReader;
 import io.varve.mvcc.schema.SafePointTable;
 import io.varve.mvcc.schema.TableState;
 import io.varve.mvcc.schema.VersionTables;
+import io.varve.mvcc.schema.VersionWalk;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.StorageService;
@@ -68,27 +68,26 @@ public final class TableComparison {
    */
   private static void compareIndex(VersionTables tables) {
     var difference = new LongAdder();
-    try (IndexReader index = IndexReader.open(tables.storage());
-        StorageIterator rows = tables.iterateAll(KeyRange.ALL)) {
+    try (IndexReader index = IndexReader.open(tables.storage())) {
       long after =
           Math.max(
               index.coveredAfter(),
               new SafePointTable(tables.storage()).read().highest(KeyRange.ALL));
       LongPredicate counts = revision -> revision > after && revision <= index.flushed();
-      for (rows.seekToFirst(); rows.valid(); rows.next()) {
-        byte[] row = rows.key();
-        if (counts.test(VersionedKeyCodec.revision(row))
-            && !VersionValueCodec.isTombstone(rows.value(VersionValueCodec.HEAD_BYTES))) {
-          difference.add(hash(row));
-        }
-      }
+      new VersionWalk(tables, KeyRange.ALL)
+          .forEach(
+              version -> {
+                if (counts.test(version.revision()) && !version.isDelete()) {
+                  difference.add(hash(version.key(), version.revision()));
+                }
+              });
       for (long run = index.runAfter(after); run != 0; run = index.runAfter(run)) {
         index.visit(
             run,
             KeyRange.ALL,
             entry -> {
               if (counts.test(entry.revision()) && !entry.isDelete()) {
-                difference.add(-hash(VersionedKeyCodec.encode(entry.key(), entry.revision())));
+                difference.add(-hash(entry.key(), entry.revision()));
               }
               return true;
             });
@@ -99,9 +98,9 @@ public final class TableComparison {
     }
   }
 
-  private static long hash(byte[] row) {
+  private static long hash(Key key, long revision) {
     var crc = new CRC32C();
-    crc.update(row);
+    crc.update(VersionedKeyCodec.encode(key, revision));
     return crc.getValue();
   }
 

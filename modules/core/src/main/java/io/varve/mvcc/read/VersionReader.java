@@ -142,7 +142,7 @@ public record VersionReader(
     // The authors first: prune removes an author only after the versions of its commit.
     try (AuthorTable.Search authors = new AuthorTable(tables.storage()).search();
         StorageIterator rows = tables.iterateAll(KeyRange.single(key));
-        TimeIndex.Search commitTimes = times.searchFlushed()) {
+        TimeIndex.Search commitTimes = times.index().search()) {
       rows.seek(VersionedKeyCodec.encode(key, versions.below - 1));
       while (!versions.isFull() && rows.valid()) {
         byte[] row = rows.key();

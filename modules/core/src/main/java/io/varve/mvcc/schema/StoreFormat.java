@@ -1,6 +1,5 @@
 package io.varve.mvcc.schema;
 
-
 /**
  * The version of a store's on-disk format, and the row of {@code meta} that records it.
  * Thread-safe.

@@ -179,12 +179,9 @@ public record StoreMeta(StorageService storage) {
     return POSITION.get(storage);
   }
 
-  public void writePosition(byte[] position) {
+  /** Replaces the position, or deletes it if {@code position} is null. */
+  public void writePosition(byte @Nullable [] position) {
     POSITION.write(storage, position);
-  }
-
-  public void deletePosition() {
-    POSITION.write(storage, null);
   }
 
   public Ceiling ceiling() {

@@ -103,6 +103,11 @@ public final class VersionedKeyCodec {
     return Key.wrap(length == escapedLength ? key : Arrays.copyOf(key, length));
   }
 
+  /** The user key of any row, or null for a reserved row. */
+  public static @Nullable Key userKey(byte[] row) {
+    return Arrays.compareUnsigned(row, FIRST_VERSION) < 0 ? null : key(row);
+  }
+
   /** The revision of a version row. Throws {@code STORAGE_CORRUPTED} if the row has no revision. */
   public static long revision(byte[] row) {
     long revision = ~ByteBuffer.wrap(row).getLong(prefixLength(row));

@@ -211,8 +211,8 @@ final class LongKeysTest {
   private void flush(List<Key> keys, int versions) {
     var flush = new FlushIndexer.Records(2, NEWEST, NEWEST, 0);
     var indexer =
-        new FlushIndexer(
-            storage, new ChangeIndex(storage), index, RangeMap.of(RULE), 1, flush, () -> {});
+        new FlushIndexer.Factory(storage, new ChangeIndex(storage), index)
+            .begin(RangeMap.of(RULE), 1, flush, () -> {});
     try (SstIngestion files = storage.ingest(ColumnFamily.VERSIONS)) {
       FlushIndexer.Writer entries = indexer.newWriter();
       for (Key key : keys) {
