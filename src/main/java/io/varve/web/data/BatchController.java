@@ -2,7 +2,6 @@ package io.varve.web.data;
 
 import io.swagger.v3.oas.annotations.media.ArraySchema;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.Key;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
@@ -10,7 +9,7 @@ import io.varve.security.access.Action;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.auth.Requires;
+import io.varve.web.auth.DataApi;
 import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.data.write.RevisionPlaceholder;
 import io.varve.web.data.write.WriteCommand.InNewTransaction;
@@ -32,21 +31,17 @@ import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.RequestBody;
-import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.annotation.JsonSerialize;
 
 /** Applies many writes in one commit, without conditions. */
-@RestController
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(name = "Batch and bulk", description = "Many writes in one request.")
+@DataApi("Batch and bulk")
 record BatchController(
     TransactionOptions options,
     WebLimits limits,
     WriteExecutor writes,
     WorkPools pools,
     InstantSource clock) {
-
   @io.swagger.v3.oas.annotations.Operation(
       summary = "Write many keys",
       description =

@@ -7,7 +7,7 @@ import io.varve.web.http.FieldValidation;
 import io.varve.web.http.PostJson;
 import io.varve.web.idempotency.ClientId;
 import io.varve.web.limits.WebLimits;
-import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ApiCall;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
@@ -19,15 +19,8 @@ import org.springframework.web.bind.annotation.RestController;
 @Hidden
 @RestController
 @Requires(Requires.Permission.AUTHENTICATED)
-final class ClientsController {
-  private final SecureRandom random = new SecureRandom();
-  private final MvccTransactionManager transactions;
-  private final Duration maxTtl;
-
-  ClientsController(MvccTransactionManager transactions, WebLimits limits) {
-    this.transactions = transactions;
-    this.maxTtl = limits.idempotencyTtl();
-  }
+record ClientsController(MvccTransactionManager transactions, WebLimits limits) {
+  private static final SecureRandom RANDOM = new SecureRandom();
 
   /** How long the id is to last, as an ISO 8601 duration. */
   record ClientRequest(@Nullable String ttl) {}
@@ -36,17 +29,14 @@ final class ClientsController {
   record ClientResponse(String id, long ttlMs) {}
 
   @PostJson("/v1/clients")
-  ClientResponse issueClientId(ApiRequest request, @RequestBody ClientRequest body) {
+  ClientResponse issueClientId(ApiCall call, @RequestBody ClientRequest body) {
     Duration wanted =
         FieldValidation.duration("ttl", Objects.requireNonNullElse(body.ttl(), ""), "PT10M");
-    long ttlMs = (wanted.compareTo(maxTtl) < 0 ? wanted : maxTtl).toMillis();
+    long ttlMs = Math.min(wanted.toMillis(), limits.idempotencyTtl().toMillis());
     long expiresAtMs = transactions.idempotentRequests().table().timeMs() + ttlMs;
     var id =
         ClientId.of(
-            transactions.storeId(),
-            expiresAtMs,
-            random.nextLong(),
-            request.caller().principal().id());
+            transactions.storeId(), expiresAtMs, RANDOM.nextLong(), call.caller().principal().id());
     return new ClientResponse(id.text(), ttlMs);
   }
 }

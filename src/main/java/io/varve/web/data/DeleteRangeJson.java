@@ -15,7 +15,7 @@ import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
 @Schema(name = "DeleteRange", description = "A delete of all keys in a range.")
-record DeleteRangeJson(
+public record DeleteRangeJson(
     @Doc.Example("sessions/") @JsonDeserialize(using = BoundReader.class) @Nullable Bytes prefix,
     @Doc.Example("sessions/10") @JsonDeserialize(using = BoundReader.class) @Nullable Bytes start,
     @Doc.Example("sessions/20") @JsonDeserialize(using = BoundReader.class) @Nullable Bytes end,
@@ -38,7 +38,7 @@ record DeleteRangeJson(
   }
 
   /** Reads the operation from the query of a request. */
-  static Operation.DeleteRange toOperation(QueryParameters query) {
+  public static Operation.DeleteRange toOperation(QueryParameters query) {
     for (String bound : List.of("prefix", "start", "end")) {
       requireNotEmpty(bound, "".equals(query.text(bound)));
     }

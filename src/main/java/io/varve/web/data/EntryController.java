@@ -4,13 +4,11 @@ import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.api.ErrorCode;
 import io.varve.security.access.Action;
-import io.varve.web.auth.Requires;
-import io.varve.web.http.QueryParameters;
+import io.varve.web.auth.DataApi;
 import io.varve.web.http.Representation;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
@@ -22,22 +20,17 @@ import java.io.IOException;
 import org.springframework.http.HttpHeaders;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestMethod;
-import org.springframework.web.bind.annotation.RestController;
 
 /**
  * Returns single entries as JSON objects, whatever the request accepts. {@link KvController}
  * returns the stored bytes. The two forms are separate operations, so that each method of a
  * generated client has one result type.
  */
-@RestController
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(name = "Keys", description = "Single keys. Each call is a transaction of its own.")
+@DataApi("Keys")
 // A key needs a first segment. Otherwise "/v1/entries", the list, would be matched here too, with
-// an Accept
-// that the list does not take.
+// an Accept that the list does not take.
 @RequestMapping(path = {"/v1/entries/{part}/**", "/v1/entries-b64/**", "/v1/entries-b64"})
 record EntryController(EntryResponseWriter responses) {
-
   @Operation(
       summary = "Read a key as an entry",
       description = "Returns the value as JSON, with its revision and content type.")
@@ -62,8 +55,7 @@ record EntryController(EntryResponseWriter responses) {
   void getEntry(ApiCall call) throws IOException {
     Key key = call.key();
     call.caller().require(Action.READ, key);
-    QueryParameters query = call.query();
-    Entry entry = responses.read(call, key, query);
+    Entry entry = responses.read(call, key);
     responses.write(call, entry, Representation.ENTRY.negotiate(call.headers(HttpHeaders.ACCEPT)));
   }
 }

@@ -9,6 +9,7 @@ import io.varve.web.http.ExpiryParser;
 import io.varve.web.json.Bytes;
 import io.varve.web.openapi.Doc;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.annotation.JsonSerialize;
 
@@ -23,8 +24,9 @@ public record EntryJson(
         long revision,
     @Doc("True for a deleted key in a response with `changedSince`; otherwise omitted.")
         @Nullable Boolean deleted) {
-  static EntryJson of(Entry entry) {
-    return of(entry, entry.revision().value(), false);
+  /** Converts entries as {@link #of(Entry, long, boolean)} does. */
+  public static List<EntryJson> allOf(List<Entry> entries, long commit, boolean keysOnly) {
+    return entries.stream().map(entry -> of(entry, commit, keysOnly)).toList();
   }
 
   /** Converts an entry. An entry written by its own transaction gets the commit's revision. */

@@ -16,7 +16,6 @@ import io.varve.web.http.Representation;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.http.SecurityHeaders;
 import io.varve.web.json.BudgetedJsonWriter;
-import io.varve.web.json.NdjsonOutput;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
@@ -25,48 +24,32 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.function.Function;
 import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Writes the response to the read of a key: as the bytes that are stored, or as JSON. */
 @Component
-public final class EntryResponseWriter {
-  private static final int NOT_MODIFIED = 304;
-
-  private final MvccTransactionManager transactions;
-  private final Bulkheads bulkheads;
-  private final RevisionHeaders headers;
-  private final WorkPools pools;
-  private final ObjectWriter writer;
-
-  EntryResponseWriter(
-      MvccTransactionManager transactions,
-      Bulkheads bulkheads,
-      RevisionHeaders headers,
-      WorkPools pools,
-      JsonMapper json) {
-    this.transactions = transactions;
-    this.bulkheads = bulkheads;
-    this.headers = headers;
-    this.pools = pools;
-    this.writer = NdjsonOutput.writer(json);
-  }
-
+public record EntryResponseWriter(
+    MvccTransactionManager transactions,
+    Bulkheads bulkheads,
+    RevisionHeaders headers,
+    WorkPools pools,
+    ObjectWriter writer) {
   /**
-   * Reads the entry of {@code key} in the state that {@code query} names. Throws KEY_NOT_FOUND or,
-   * if the query has {@code whole}, RANGE_NOT_WHOLE while a mirror copies the key.
+   * Reads the entry of {@code key} in the state that the query names. Throws KEY_NOT_FOUND or, if
+   * the query has {@code whole}, RANGE_NOT_WHOLE while a mirror copies the key.
    */
-  Entry read(ApiCall call, Key key, QueryParameters query) {
+  Entry read(ApiCall call, Key key) {
+    QueryParameters query = call.query();
     ReadPoint point = query.readPoint(KeyRange.single(key));
     boolean whole = query.flag("whole");
     Function<ReadView, Entry> read =
         view -> {
           query.requireAtLeast(view.readRevision());
           if (whole) {
-            KeyRange range = KeyRange.single(key);
-            transactions.mirrors().requireWhole(range, view.readRevision());
+            transactions.mirrors().requireWhole(KeyRange.single(key), view.readRevision());
           }
           return read(call, view, key);
         };
@@ -102,7 +85,7 @@ public final class EntryResponseWriter {
       call.setHeader(ExpiryParser.HEADER, expiresAt.toString());
     }
     if (notModified) {
-      call.setStatus(NOT_MODIFIED);
+      call.setStatus(HttpStatus.NOT_MODIFIED.value());
       return;
     }
     if (form == Representation.ENTRY) {
@@ -111,7 +94,8 @@ public final class EntryResponseWriter {
           pools.workIf(
               entry.value().length() > WorkPools.LARGE_BYTES,
               () ->
-                  BudgetedJsonWriter.of(share, out -> writer.writeValue(out, EntryJson.of(entry))));
+                  BudgetedJsonWriter.of(
+                      share, out -> writer.writeValue(out, EntryJson.of(entry, 0, false))));
       body.sendAsBody(call, negotiation.entryType());
     } else {
       // Stored values are untrusted: a browser must not run them as content of this service.

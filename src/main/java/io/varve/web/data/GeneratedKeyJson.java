@@ -3,7 +3,6 @@ package io.varve.web.data;
 import io.varve.model.Key;
 import io.varve.model.RevisionKey;
 import io.varve.web.data.write.RevisionPlaceholder;
-import io.varve.web.json.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.core.JsonGenerator;
@@ -34,7 +33,7 @@ public record GeneratedKeyJson(Key pending) {
 
     @Override
     public void serialize(GeneratedKeyJson key, JsonGenerator json, SerializationContext context) {
-      String text = String.valueOf(Bytes.of(key.pending).text());
+      String text = String.valueOf(key.pending.utf8());
       int at = text.length() - RevisionKey.SUFFIX_BYTES;
       json.writeRawValue(
           '"'

@@ -4,7 +4,6 @@ import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.Key;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
@@ -13,12 +12,11 @@ import io.varve.txn.ops.Operation.Delete;
 import io.varve.txn.ops.Operation.KeyWrite;
 import io.varve.txn.ops.Operation.Put;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.auth.Requires;
+import io.varve.web.auth.DataApi;
 import io.varve.web.data.write.RevisionPlaceholder;
 import io.varve.web.data.write.WriteCommand;
 import io.varve.web.data.write.WriteExecutor;
 import io.varve.web.data.write.WriteResponse;
-import io.varve.web.http.QueryParameters;
 import io.varve.web.http.Representation;
 import io.varve.web.limits.Bulkhead;
 import io.varve.web.limits.Bulkheads;
@@ -38,13 +36,10 @@ import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestMethod;
-import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.annotation.JsonSerialize;
 
 /** Reads, writes and deletes single keys. */
-@RestController
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(name = "Keys", description = "Single keys. Each call is a transaction of its own.")
+@DataApi(value = "Keys", description = "Single keys. Each call is a transaction of its own.")
 @RequestMapping(path = {"/v1/kv/**", "/v1/kv-b64/**", "/v1/kv", "/v1/kv-b64"})
 record KvController(
     MvccTransactionManager transactions,
@@ -66,10 +61,10 @@ record KvController(
   void getKey(ApiCall call) throws IOException {
     Key key = call.key();
     call.caller().require(Action.READ, key);
-    QueryParameters query = call.query();
+
     Representation.Negotiation negotiation =
-        Representation.of(call.headers(HttpHeaders.ACCEPT), query);
-    afterPrefetch(call, () -> responses.write(call, responses.read(call, key, query), negotiation));
+        Representation.of(call.headers(HttpHeaders.ACCEPT), call.query());
+    afterPrefetch(call, () -> responses.write(call, responses.read(call, key), negotiation));
   }
 
   @Operation(summary = "Write a key")
@@ -152,7 +147,7 @@ record KvController(
         (existed, revision, _) ->
             write instanceof Put
                 ? new WriteResponse(
-                    existed ? OK : CREATED, true, new PutResponse(revision, !existed))
+                    existed ? OK : CREATED, true, new PutResponse(revision, !existed), 0)
                 : WriteResponse.ok(new DeleteResponse(revision, existed)));
   }
 

@@ -1,7 +1,6 @@
 package io.varve.web.data;
 
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.varve.model.Key;
 import io.varve.model.StoreErrors;
 import io.varve.web.json.Bytes;
 import io.varve.web.openapi.Doc;
@@ -31,11 +30,6 @@ final class PutKeyJson {
 
   Bytes bytes() {
     return bytes;
-  }
-
-  /** Returns the key or its prefix; errors name {@code field}. */
-  Key toKey(String field) {
-    return bytes.toKey(field);
   }
 
   /** Whether this is the prefix of a generated key, to which the revision is appended. */

@@ -66,10 +66,7 @@ public record ResultJson(
             operation != null
                 && operation.scan() != null
                 && Boolean.TRUE.equals(operation.scan().keysOnly());
-        List<EntryJson> entries =
-            scanned.entries().stream()
-                .map(entry -> EntryJson.of(entry, revision, keysOnly))
-                .toList();
+        List<EntryJson> entries = EntryJson.allOf(scanned.entries(), revision, keysOnly);
         yield of(new ScanResult(entries, scanned.more() ? true : null));
       }
       case OperationResult.Added added -> of(AddResult.of(added.sum()));
@@ -164,8 +161,7 @@ public record ResultJson(
       @Nullable Boolean more) {
     static PopResult of(OperationResult.Popped popped, long revision) {
       return new PopResult(
-          popped.entries().stream().map(entry -> EntryJson.of(entry, revision, false)).toList(),
-          popped.more() ? true : null);
+          EntryJson.allOf(popped.entries(), revision, false), popped.more() ? true : null);
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.varve.web.data;
 
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.HistoryErrors;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
@@ -15,12 +14,11 @@ import io.varve.security.access.Action;
 import io.varve.security.access.Principal;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.RevertRequest;
-import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.ops.OperationResult;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.auth.Requires;
+import io.varve.web.auth.DataApi;
 import io.varve.web.data.write.RevisionPlaceholder;
 import io.varve.web.data.write.WriteCommand.InNewTransaction;
 import io.varve.web.data.write.WriteExecutor;
@@ -29,50 +27,32 @@ import io.varve.web.http.PostJson;
 import io.varve.web.json.BoundsJson;
 import io.varve.web.json.Bytes;
 import io.varve.web.limits.Bulkheads;
-import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiResult;
 import io.varve.web.openapi.Doc;
 import io.varve.web.openapi.Idempotent;
-import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ApiCall;
 import io.varve.web.request.Caller;
 import io.varve.web.request.ServedBy;
-import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.RequestBody;
-import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.annotation.JsonSerialize;
 
 /** Reverts ranges to an earlier state. */
-@RestController
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(name = "Ranges and history")
-final class RevertController {
-  private final TransactionOptions options;
-  private final MvccTransactionManager transactions;
-  private final WriteExecutor writes;
-  private final Bulkheads bulkheads;
-  private final WorkPools pools;
-
-  RevertController(
-      TransactionOptions options,
-      MvccTransactionManager transactions,
-      WriteExecutor writes,
-      Bulkheads bulkheads,
-      WorkPools pools) {
-    this.bulkheads = bulkheads;
-    this.pools = pools;
-    // Whatever the default is: only then does a revert conflict with every write in its range.
-    this.options = options.with(Isolation.SERIALIZABLE);
-    this.transactions = transactions;
-    this.writes = writes;
-  }
-
+@DataApi("Ranges and history")
+record RevertController(
+    TransactionOptions options,
+    MvccTransactionManager transactions,
+    WebLimits limits,
+    WriteExecutor writes,
+    Bulkheads bulkheads,
+    WorkPools pools) {
   @io.swagger.v3.oas.annotations.Operation(
       summary = "Revert a range or a commit",
       description =
@@ -98,29 +78,21 @@ final class RevertController {
       body = RevertResponse.class)
   @ServedBy(forwarding = ServedBy.Forwarding.LONG)
   @PostJson("/v1/revert")
-  void revertRange(ApiRequest request, HttpServletResponse response, @RequestBody RevertJson body)
-      throws IOException {
+  void revertRange(ApiCall call, @RequestBody RevertJson body) throws IOException {
     RevertRequest.OfCommit ofCommit = body.toCommitRequest();
     Scope scope =
-        ofCommit == null
-            ? new Scope(body.toStateRequest(), false, false)
-            : narrow(ofCommit, request);
+        ofCommit == null ? new Scope(body.toStateRequest(), false, false) : narrow(ofCommit, call);
     List<Operation> revert = List.of(new Operation.Revert(scope.request));
-    request.caller().requireOperations(revert);
-    ByteBudget.Share share = request.budget();
-    long bodyBytes = share.bytes();
-    var work =
-        new ConditionalTxn(
-            List.of(), revert, List.of(), new ConditionalTxn.Limits(0, 0, share::add));
-    Duration timeout =
-        transactions.interactive().settings().maxTimeout(); // it may scan a large range
+    call.caller().requireOperations(revert);
+    var work = new MeteredTxn(call.budget(), limits, List.of(), revert, List.of());
+    // Only a serializable revert conflicts with every write in its range, which may be large.
+    Duration timeout = transactions.interactive().settings().maxTimeout();
     writes.run(
-        request.call(),
+        call,
         new InNewTransaction<>(
-            options.with(timeout),
-            WorkPools.isLarge(share, revert),
+            options.with(Isolation.SERIALIZABLE).with(timeout),
+            work.isLarge(),
             view -> {
-              share.resize(bodyBytes); // releases the writes of an earlier attempt
               var done = (OperationResult.Reverted) work.run(view).results().getFirst();
               if (done.summary().next() != null) {
                 keepForNextPart(scope.request, done.summary());
@@ -151,8 +123,8 @@ final class RevertController {
    * Narrows a request to those keys of its commit that the caller may read, so that the caller
    * needs rights on those keys only, and the response depends on no other key.
    */
-  private Scope narrow(RevertRequest.OfCommit asked, ApiRequest request) {
-    Caller caller = request.caller();
+  private Scope narrow(RevertRequest.OfCommit asked, ApiCall call) {
+    Caller caller = call.caller();
     Action action = asked.isDryRun() ? Action.READ : Action.WRITE;
     caller.requireSome(action);
     CommitReader commits = transactions.commitReader();
@@ -163,7 +135,7 @@ final class RevertController {
       asked.keys().ranges().forEach(caller::requireReader);
     }
     requireRights(caller, action, asked, keys);
-    request.budget().add(keys.ranges().stream().mapToLong(KeyRange::heapBytes).sum());
+    call.budget().add(keys.ranges().stream().mapToLong(KeyRange::heapBytes).sum());
     boolean mayKnow = !keys.isEmpty() || readable.cover(KeyRange.ALL);
     return new Scope(
         new RevertRequest.OfCommit(keys, asked.first(), asked.commit(), asked.options()),
@@ -274,7 +246,6 @@ final class RevertController {
                   + " `fromKey`.")
           @Doc.Example("config/m")
           @Nullable Bytes nextKey) {
-
     private static RevertResponse of(
         RevertSummary summary, Scope scope, long revision, long durable) {
       List<KeyRange> skipped = summary.skipped().ranges();

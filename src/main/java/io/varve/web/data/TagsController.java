@@ -3,7 +3,6 @@ package io.varve.web.data;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.api.ErrorCode;
@@ -15,18 +14,19 @@ import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
-import io.varve.web.auth.Requires;
+import io.varve.web.auth.DataApi;
 import io.varve.web.http.GetJson;
 import io.varve.web.http.PostJson;
 import io.varve.web.json.Bytes;
-import io.varve.web.json.OffloadableResponse;
+import io.varve.web.json.JsonResponder;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResult;
 import io.varve.web.openapi.Doc;
-import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ApiCall;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -35,13 +35,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.RequestBody;
-import org.springframework.web.bind.annotation.RestController;
 
 /** Sets, lists and deletes the names of states. */
-@RestController
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(name = "Ranges and history")
-record TagsController(MvccTransactionManager transactions, Bulkheads bulkheads, WorkPools pools) {
+@DataApi("Ranges and history")
+record TagsController(
+    MvccTransactionManager transactions,
+    Bulkheads bulkheads,
+    WorkPools pools,
+    JsonResponder responses) {
   private static final String PATH = "/v1/tags";
 
   @Operation(
@@ -55,19 +56,19 @@ record TagsController(MvccTransactionManager transactions, Bulkheads bulkheads, 
   @ApiErrors.AtRevision
   @ApiResult("The tag names the state.")
   @PostJson(PATH)
-  TagJson setTag(ApiRequest request, @RequestBody SetRequest body) {
+  TagJson setTag(ApiCall call, @RequestBody SetRequest body) {
     var name = new TagName(TxnRequest.required("name", body.name()));
     KeyRange range =
         new RangeJson(TxnRequest.required("prefix", body.prefix()), null, null).toRange("body");
-    request.caller().require(Action.WRITE, range);
+    call.caller().require(Action.WRITE, range);
     transactions.limits().check(range);
-    request.caller().audit("name", name);
-    request.caller().audit("prefix", Objects.toString(range.start(), ""));
+    call.caller().audit("name", name);
+    call.caller().audit("prefix", Objects.toString(range.start(), ""));
     ReadPoint state =
         Objects.requireNonNullElse(
             RevertJson.stateOf(body.revision(), body.tag(), body.at(), range), ReadPoint.STORED);
-    Attribution attribution = request.call().attribution();
-    String callerId = request.caller().principal().id();
+    Attribution attribution = call.attribution();
+    String callerId = call.caller().principal().id();
     Function<ReadView, Tags.Result> set =
         view -> {
           var _ = view.count(range, 1); // a time can be refused where its revision is held
@@ -84,11 +85,11 @@ record TagsController(MvccTransactionManager transactions, Bulkheads bulkheads, 
         };
     Tags.Result result = bulkheads.scan(() -> pools.work(() -> transactions.read(state, set)));
     if (result.isChanged()) {
-      request.caller().auditChange();
+      call.caller().auditChange();
     }
-    request.caller().audit("revision", result.tag().revision());
+    call.caller().audit("revision", result.tag().revision());
     if (result.movedFrom() != null) {
-      request.caller().audit("movedFrom", result.movedFrom());
+      call.caller().audit("movedFrom", result.movedFrom());
     }
     return TagJson.of(result.tag(), KeyRanges.ALL);
   }
@@ -104,22 +105,22 @@ record TagsController(MvccTransactionManager transactions, Bulkheads bulkheads, 
       description = "Returns only the tag that a read of the range finds by this name.",
       example = "release-41")
   @ApiErrors(ErrorCode.TAG_NOT_FOUND)
-  @ApiResult("The tags.")
+  @ApiResult(value = "The tags.", body = Listing.class)
   @GetJson(PATH)
-  Listing listTags(ApiRequest request) {
-    KeyRange range = request.query().range();
-    String name = request.query().text("name");
-    request.caller().requireSome(Action.READ, range);
-    KeyRanges readable = KeyRanges.of(request.caller().principal().of(Action.READ).within(range));
+  void listTags(ApiCall call) throws IOException {
+    KeyRange range = call.query().range();
+    String name = call.query().text("name");
+    KeyRanges readable = call.caller().readableIn(range);
     List<Hold> tags =
         name == null
             ? transactions.tags().list().reversed()
             : List.of(transactions.tags().find(new TagName(name), range));
-    return new Listing(
+    List<TagJson> shown =
         tags.stream()
             .filter(tag -> readable.touch(tag.range()))
             .map(tag -> TagJson.of(tag, readable))
-            .toList());
+            .toList();
+    responses.send(call, new Listing(shown), shown.size());
   }
 
   @Operation(
@@ -138,13 +139,13 @@ record TagsController(MvccTransactionManager transactions, Bulkheads bulkheads, 
   @ApiErrors(ErrorCode.TAG_NOT_FOUND)
   @ApiResult("The tag that was deleted.")
   @DeleteMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
-  TagJson deleteTag(ApiRequest request) {
-    var name = new TagName(TxnRequest.required("name", request.query().text("name")));
-    KeyRange range = request.query().range();
-    request.caller().require(Action.WRITE, range);
+  TagJson deleteTag(ApiCall call) {
+    var name = new TagName(TxnRequest.required("name", call.query().text("name")));
+    KeyRange range = call.query().range();
+    call.caller().require(Action.WRITE, range);
     Hold deleted = transactions.tags().delete(name, range);
-    request.caller().auditChange();
-    request.caller().audit("revision", deleted.revision());
+    call.caller().auditChange();
+    call.caller().audit("revision", deleted.revision());
     return TagJson.of(deleted, KeyRanges.ALL);
   }
 
@@ -170,13 +171,7 @@ record TagsController(MvccTransactionManager transactions, Bulkheads bulkheads, 
           @Nullable Boolean move) {}
 
   @Schema(name = "Tags", description = "Some tags.")
-  record Listing(@Doc("The tags, the newest state first.") List<TagJson> tags)
-      implements OffloadableResponse {
-    @Override
-    public int itemCount() {
-      return tags.size();
-    }
-  }
+  record Listing(@Doc("The tags, the newest state first.") List<TagJson> tags) {}
 
   @Schema(name = "Tag", description = "The name of a state of a prefix.")
   record TagJson(

@@ -1,14 +1,13 @@
 package io.varve.web.data;
 
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.security.access.Action;
 import io.varve.txn.ops.Condition;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.ops.OperationResult;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.auth.Requires;
+import io.varve.web.auth.DataApi;
 import io.varve.web.data.TxnRequest.CompareJson;
 import io.varve.web.data.TxnRequest.OperationJson;
 import io.varve.web.data.write.RevisionPlaceholder;
@@ -17,7 +16,6 @@ import io.varve.web.data.write.WriteExecutor;
 import io.varve.web.data.write.WriteResponse;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.http.PostJson;
-import io.varve.web.json.OffloadableResponse;
 import io.varve.web.limits.Upkeep;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
@@ -32,14 +30,12 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.RequestBody;
-import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.annotation.JsonSerialize;
 
 /** Runs whole transactions in one request: lists of operations, or a pop. */
-@RestController
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(name = "Transactions")
+@DataApi("Transactions")
 record TxnController(
     TransactionOptions options,
     WebLimits limits,
@@ -69,15 +65,13 @@ record TxnController(
     List<Operation> failure = OperationJson.toOperations("failure", body.failure(), limits, clock);
     call.admit(() -> Upkeep.isTransaction(conditions, success, failure));
     Caller caller = call.caller();
-    var _ =
-        pools.workIf(
-            call.isLarge(),
-            () -> {
-              caller.requireConditions(conditions);
-              caller.requireOperations(success);
-              caller.requireOperations(failure); // both, or a refusal would reveal the conditions
-              return true;
-            });
+    pools.runIf(
+        call.isLarge(),
+        () -> {
+          caller.requireConditions(conditions);
+          caller.requireOperations(success);
+          caller.requireOperations(failure); // both, or a refusal would reveal the conditions
+        });
     caller.requireSome(Action.READ); // even for empty lists
     TransactionOptions labeled = options.labelled(FieldValidation.label(body.label()));
     var work = new MeteredTxn(call.budget(), limits, conditions, success, failure);
@@ -93,7 +87,7 @@ record TxnController(
   private static WriteResponse toResponse(
       TxnRequest body, ConditionalTxn.Result result, long revision, long durable) {
     List<@Nullable OperationJson> done = result.succeeded() ? body.success() : body.failure();
-    return WriteResponse.ok(
+    var response =
         new TxnResponse(
             result.succeeded(),
             revision,
@@ -101,7 +95,8 @@ record TxnController(
             ResultJson.of(
                 done == null ? List.of() : done,
                 result.results(),
-                body.isDry() ? ResultJson.BUFFERED : revision)));
+                body.isDry() ? ResultJson.BUFFERED : revision));
+    return new WriteResponse(HttpStatus.OK.value(), false, response, response.results().size());
   }
 
   @Schema(description = "The result of a transaction.")
@@ -113,13 +108,7 @@ record TxnController(
           @JsonSerialize(using = RevisionPlaceholder.Writer.class)
           long revision,
       @JsonSerialize(using = RevisionPlaceholder.Writer.class) long durableRevision,
-      @Doc("The results, one per operation of the list that has run.") List<ResultJson> results)
-      implements OffloadableResponse {
-    @Override
-    public int itemCount() {
-      return results.size();
-    }
-  }
+      @Doc("The results, one per operation of the list that has run.") List<ResultJson> results) {}
 
   @io.swagger.v3.oas.annotations.Operation(
       summary = "Remove the first entries of a range",

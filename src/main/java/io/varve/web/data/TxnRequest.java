@@ -17,6 +17,7 @@ import io.varve.web.limits.WebLimits;
 import io.varve.web.openapi.Doc;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
@@ -131,7 +132,7 @@ public record TxnRequest(
       @Doc("The number is greater than this.") @Doc.Example("905") @Nullable Long gt,
       @Doc("The number is at least this.") @Doc.Example("905") @Nullable Long ge) {
     private Operand<Long> operand(String field) {
-      return Operand.only(field, eq, ne, lt, le, gt, ge);
+      return Operand.of(field, Long.class, eq, ne, lt, le, gt, ge);
     }
 
     Condition toRevision(String field, Key key) {
@@ -166,38 +167,26 @@ public record TxnRequest(
       @Doc("The value is greater than this.") @Doc.Example("Ada") @Nullable Bytes gt,
       @Doc("The value is at least this.") @Doc.Example("Ada") @Nullable Bytes ge) {
     Condition toCondition(String field, Key key) {
-      Operand<Bytes> operand = Operand.only(field, eq, ne, lt, le, gt, ge);
+      Operand<Bytes> operand = Operand.of(field, Bytes.class, eq, ne, lt, le, gt, ge);
       return new Condition.OfValue(key, operand.comparison(), operand.value().toValue(null));
     }
   }
 
   /** A comparison operator with the value to compare with. */
   private record Operand<T>(Comparison comparison, T value) {
-    /** Returns the operand that is given. Throws unless exactly one operand is given. */
-    static <T> Operand<T> only(
-        String field,
-        @Nullable T eq,
-        @Nullable T ne,
-        @Nullable T lt,
-        @Nullable T le,
-        @Nullable T gt,
-        @Nullable T ge) {
-      requireOne(field, "eq, ne, lt, le, gt and ge", eq, ne, lt, le, gt, ge);
-      if (eq != null) {
-        return new Operand<>(Comparison.EQ, eq);
-      }
-      if (ne != null) {
-        return new Operand<>(Comparison.NE, ne);
-      }
-      if (lt != null) {
-        return new Operand<>(Comparison.LT, lt);
-      }
-      if (le != null) {
-        return new Operand<>(Comparison.LE, le);
-      }
-      return gt != null
-          ? new Operand<>(Comparison.GT, gt)
-          : new Operand<>(Comparison.GE, required(field, ge));
+    private static final List<Comparison> FIELDS =
+        List.of(
+            Comparison.EQ,
+            Comparison.NE,
+            Comparison.LT,
+            Comparison.LE,
+            Comparison.GT,
+            Comparison.GE);
+
+    /** Returns the one operand that is given, among those of the {@link #FIELDS}. */
+    static <T> Operand<T> of(String field, Class<T> type, @Nullable Object... operands) {
+      Object given = only(field, "eq, ne, lt, le, gt and ge", operands);
+      return new Operand<>(FIELDS.get(Arrays.asList(operands).indexOf(given)), type.cast(given));
     }
   }
 
@@ -235,62 +224,39 @@ public record TxnRequest(
     }
 
     Operation toOperation(String field, WebLimits limits, InstantSource clock) {
-      requireOne(
-          field,
-          "get, put, delete, scan, add, increment, count, pop, deleteRange, touch, enqueue,"
-              + " acknowledge and fence",
-          get,
-          put,
-          delete,
-          scan,
-          add,
-          increment,
-          count,
-          pop,
-          deleteRange,
-          touch,
-          enqueue,
-          acknowledge,
-          fence);
-      if (enqueue != null) {
-        return enqueue.toOperation(field + ".enqueue");
-      }
-      if (acknowledge != null) {
-        return acknowledge.toOperation(field + ".acknowledge");
-      }
-      return fence != null
-          ? new Operation.Coordinate(fence.toStep(field + ".fence"))
-          : toOperationOnKeys(field, limits, clock);
-    }
-
-    private Operation toOperationOnKeys(String field, WebLimits limits, InstantSource clock) {
-      if (get != null) {
-        return new Operation.Get(keyOf(field + ".get", get.key()));
-      }
-      if (put != null) {
-        return put.toOperation(field + ".put", clock);
-      }
-      if (delete != null) {
-        return new Operation.Delete(keyOf(field + ".delete", delete.key()));
-      }
-      if (scan != null) {
-        return scan.toOperation(field + ".scan", limits);
-      }
-      if (add != null) {
-        return add.toOperation(field + ".add");
-      }
-      if (increment != null) {
-        return increment.toOperation(field + ".increment");
-      }
-      if (touch != null) {
-        return touch.toOperation(field + ".touch", clock);
-      }
-      if (deleteRange != null) {
-        return deleteRange.toOperation(field + ".deleteRange");
-      }
-      return count != null
-          ? new Operation.Count(count.toRange(field + ".count"))
-          : Objects.requireNonNull(pop).toOperation(field + ".pop", limits);
+      Object given =
+          only(
+              field,
+              "get, put, delete, scan, add, increment, count, pop, deleteRange, touch, enqueue,"
+                  + " acknowledge and fence",
+              get,
+              put,
+              delete,
+              scan,
+              add,
+              increment,
+              count,
+              pop,
+              deleteRange,
+              touch,
+              enqueue,
+              acknowledge,
+              fence);
+      return switch (given) {
+        case KeyJson it when get != null -> new Operation.Get(keyOf(field + ".get", it.key()));
+        case KeyJson it -> new Operation.Delete(keyOf(field + ".delete", it.key()));
+        case PutJson it -> it.toOperation(field + ".put", clock);
+        case ScanJson it -> it.toOperation(field + ".scan", limits);
+        case AddJson it -> it.toOperation(field + ".add");
+        case IncrementJson it -> it.toOperation(field + ".increment");
+        case RangeJson it -> new Operation.Count(it.toRange(field + ".count"));
+        case PopJson it -> it.toOperation(field + ".pop", limits);
+        case DeleteRangeJson it -> it.toOperation(field + ".deleteRange");
+        case TouchJson it -> it.toOperation(field + ".touch", clock);
+        case StepJson.Enqueue it -> it.toOperation(field + ".enqueue");
+        case StepJson.Acknowledge it -> it.toOperation(field + ".acknowledge");
+        default -> new Operation.Coordinate(((StepJson.Fence) given).toStep(field + ".fence"));
+      };
     }
   }
 
@@ -308,12 +274,11 @@ public record TxnRequest(
       @Doc("The time when the key expires, in place of `ttl`.") @Schema(format = "date-time")
           @Nullable String expiresAt) {
     public Operation toOperation(String field, InstantSource clock) {
-
       Value stored =
           valueOf(field, value, contentType)
               .expiringAt(ExpiryParser.of(field, ttl, expiresAt, clock));
       PutKeyJson given = required(field + ".key", key);
-      Key known = given.toKey(field + ".key");
+      Key known = given.bytes().toKey(field + ".key");
       return given.isPrefix()
           ? new Operation.Append(known, stored)
           : new Operation.Put(known, stored);
@@ -350,8 +315,7 @@ public record TxnRequest(
       @Doc("Reads from the last key to the first.") @Doc.Example("false") @Nullable Boolean reverse,
       @Doc("Omits values and content types.") @Doc.Example("false") @Nullable Boolean keysOnly) {
     Operation toOperation(String field, WebLimits limits) {
-      int entries = limit == null ? limits.pageEntriesDefault() : limit;
-      requireLimit(field, entries, limits);
+      int entries = checkLimit(field, limit == null ? limits.pageEntriesDefault() : limit, limits);
       return new Operation.Scan(
           new RangeJson(prefix, start, end).toRange(field),
           entries,
@@ -360,11 +324,12 @@ public record TxnRequest(
     }
   }
 
-  private static void requireLimit(String field, int entries, WebLimits limits) {
+  private static int checkLimit(String field, int entries, WebLimits limits) {
     int most = limits.pageEntries();
     if (entries < 1 || entries > most) {
       throw StoreErrors.malformed(field + ".limit", "This must be 1 to " + most + ".");
     }
+    return entries;
   }
 
   @Schema(
@@ -384,8 +349,7 @@ public record TxnRequest(
           @Schema(minimum = "1", defaultValue = "1")
           @Nullable Integer limit) {
     Operation.Pop toOperation(String field, WebLimits limits) {
-      int entries = limit == null ? 1 : limit;
-      requireLimit(field, entries, limits);
+      int entries = checkLimit(field, limit == null ? 1 : limit, limits);
       KeyRange range = new DeleteRangeJson(prefix, start, end, all, null).toRange(field);
       return new Operation.Pop(range, entries);
     }
@@ -490,13 +454,23 @@ public record TxnRequest(
   }
 
   public static void requireOne(String field, String names, @Nullable Object... given) {
+    var _ = only(field, names, given);
+  }
+
+  /** Returns the one field that is given. Throws {@code MALFORMED_REQUEST}. */
+  private static Object only(String field, String names, @Nullable Object... given) {
+    Object found = null;
     int count = 0;
     for (Object one : given) {
-      count += one == null ? 0 : 1;
+      if (one != null) {
+        found = one;
+        count++;
+      }
     }
-    if (count != 1) {
+    if (found == null || count > 1) {
       throw StoreErrors.malformed(field, "Give exactly one of " + names + ".");
     }
+    return found;
   }
 
   static Value valueOf(String field, @Nullable Bytes value, @Nullable String contentType) {

@@ -35,12 +35,7 @@ public final class ValueBodyReader {
     String contentType = contentType(call);
     call.setStoredContentType(contentType == null ? "" : contentType);
     byte[] bytes = limit.readAll(call.body(), call.contentLength(), call.budget());
-    pools.workIf(
-        bytes.length > WorkPools.LARGE_BYTES,
-        () -> {
-          RequestFingerprint.digest(call, bytes);
-          return true;
-        });
+    pools.runIf(bytes.length > WorkPools.LARGE_BYTES, () -> RequestFingerprint.digest(call, bytes));
     return ExpiryParser.apply(
         call.header(ExpiryParser.HEADER), Value.wrap(bytes, contentType), clock);
   }

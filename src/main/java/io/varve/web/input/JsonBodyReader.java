@@ -11,6 +11,7 @@ import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.request.ApiCall;
 import io.varve.web.request.ApiRequest;
+import io.varve.web.request.Caller;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +19,6 @@ import java.io.PushbackInputStream;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.MethodParameter;
-import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpInputMessage;
 import org.springframework.http.converter.HttpMessageConverter;
 import org.springframework.web.bind.annotation.ControllerAdvice;
@@ -90,8 +90,7 @@ public final class JsonBodyReader extends RequestBodyAdviceAdapter {
   private LimitedJsonBody openStreamed(ApiCall call, InputStream body) {
     InputStream limited = RequestFingerprint.digesting(call, streamedLimit.limit(body, _ -> {}));
     var streamed = new StreamedJsonReader(limited, call, files, limit.bytes());
-    return new LimitedJsonBody(
-        streamed, call.header(HttpHeaders.CONTENT_TYPE), false, call.budget(), limit.bytes());
+    return new LimitedJsonBody(streamed, call, /* isBuffered= */ false, limit.bytes());
   }
 
   /** Receives all of a body that is large or of unknown length, so that a pool can parse it. */
@@ -104,11 +103,7 @@ public final class JsonBodyReader extends RequestBodyAdviceAdapter {
             ? new ByteArrayInputStream(limit.readAll(body, announced, call.budget()))
             : limit.limit(body, call.budget()::add);
     return new LimitedJsonBody(
-        RequestFingerprint.digesting(call, limited),
-        call.header(HttpHeaders.CONTENT_TYPE),
-        isBuffered,
-        call.budget(),
-        limit.bytes());
+        RequestFingerprint.digesting(call, limited), call, isBuffered, limit.bytes());
   }
 
   @Override
@@ -124,7 +119,27 @@ public final class JsonBodyReader extends RequestBodyAdviceAdapter {
       Type type,
       Class<? extends HttpMessageConverter<?>> converter)
       throws IOException {
+    return open(currentCall(), message.getBody());
+  }
+
+  /** Keeps the parsed body of an administrative call for its line in the audit log. */
+  @Override
+  public Object afterBodyRead(
+      Object body,
+      HttpInputMessage message,
+      MethodParameter parameter,
+      Type type,
+      Class<? extends HttpMessageConverter<?>> converter) {
+    ApiCall call = currentCall();
+    Caller caller = call.callerOrNull();
+    if (caller != null && caller.adminAction() != null) {
+      call.setJsonBody(body);
+    }
+    return body;
+  }
+
+  private static ApiCall currentCall() {
     var current = (ServletRequestAttributes) RequestContextHolder.currentRequestAttributes();
-    return open(ApiRequest.of(current.getRequest()).call(), message.getBody());
+    return ApiRequest.of(current.getRequest()).call();
   }
 }

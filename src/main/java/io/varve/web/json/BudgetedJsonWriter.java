@@ -1,7 +1,6 @@
 package io.varve.web.json;
 
 import io.varve.web.limits.ByteBudget;
-import io.varve.web.limits.WorkPools;
 import io.varve.web.request.ApiCall;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
@@ -12,7 +11,6 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.ObjectWriter;
 
 /**
  * Writes JSON for a client without exceeding the byte budget. JSON may be six times as long as the
@@ -55,23 +53,9 @@ public final class BudgetedJsonWriter {
     }
   }
 
-  /** Buffers the JSON of a response with {@code items} items. A pool writes a large response. */
-  public static BudgetedJsonWriter ofResponse(
-      Object body, int items, ByteBudget.Share share, ObjectWriter writer, WorkPools pools) {
-    Content content = out -> writer.writeValue(out, body);
-    return WorkPools.isLarge(share, items)
-        ? pools.next(() -> of(share, content))
-        : of(share, content);
-  }
-
-  /** Returns the length in bytes, or -1 if the length is unknown until the JSON is sent. */
-  public long length() {
-    return buffer == null ? -1 : buffer.length;
-  }
-
   /** Sends this as the whole body of a response. Throws as {@link #sendTo(OutputStream)}. */
   public void sendAsBody(ApiCall call, String contentType) throws IOException {
-    sendTo(call.respond(contentType, length()));
+    sendTo(call.respond(contentType, buffer == null ? -1 : buffer.length));
   }
 
   /** Sends the JSON once, without a flush, and frees its buffer. Throws if the client is gone. */
@@ -92,7 +76,6 @@ public final class BudgetedJsonWriter {
   }
 
   private static void sendInSteps(Content content, OutputStream out) throws IOException {
-
     var steps = new BufferedOutputStream(new Yielding(out), STEP_BYTES);
     write(content, steps);
     steps.flush();

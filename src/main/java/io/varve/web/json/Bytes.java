@@ -64,17 +64,13 @@ public final class Bytes {
 
   private final boolean isValue;
 
-  private Bytes(byte[] array) {
-    this(array, false);
-  }
-
   private Bytes(byte[] array, boolean isValue) {
     this.array = array;
     this.isValue = isValue;
   }
 
   public static Bytes of(Key key) {
-    return new Bytes(key.array());
+    return new Bytes(key.array(), false);
   }
 
   public static Bytes of(Value value) {
@@ -118,7 +114,7 @@ public final class Bytes {
     }
     byte[] array = new byte[length];
     in.readFully(array);
-    return new Bytes(array);
+    return new Bytes(array, false);
   }
 
   @Override
@@ -145,11 +141,6 @@ public final class Bytes {
               pattern = "^[A-Za-z0-9+/]*={0,2}$",
               example = "/wD+")
           String base64) {}
-
-  /** Returns the text of bytes that are UTF-8, otherwise null. */
-  public @Nullable String text() {
-    return Value.wrap(array, null).utf8();
-  }
 
   /** Writes these bytes as JSON. */
   public void write(JsonGenerator json) {
@@ -229,14 +220,14 @@ public final class Bytes {
     @Override
     public Bytes deserialize(JsonParser json, DeserializationContext context) {
       if (json.currentToken() == JsonToken.VALUE_STRING) {
-        return new Bytes(Utf8StringCollector.read(json));
+        return new Bytes(Utf8StringCollector.read(json), false);
       }
       require(json.currentToken() == JsonToken.START_OBJECT);
       require(json.nextToken() == JsonToken.PROPERTY_NAME && json.currentName().equals(BASE64));
       require(json.nextToken() == JsonToken.VALUE_STRING);
       byte[] bytes = base64(Utf8StringCollector.read(json));
       require(json.nextToken() == JsonToken.END_OBJECT);
-      return new Bytes(bytes);
+      return new Bytes(bytes, false);
     }
 
     private static void require(boolean holds) {

@@ -1,8 +1,8 @@
 package io.varve.web.json;
 
 import io.varve.model.StoreErrors;
-import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
+import io.varve.web.request.ApiCall;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,20 +18,13 @@ import tools.jackson.databind.ObjectReader;
  * A JSON body to parse, within its limit.
  *
  * @param body its bytes
- * @param contentType the valid {@code Content-Type} of the request, or null
+ * @param call the call, whose {@code Content-Type} is valid and whose budget pays
  * @param isBuffered whether the whole body is in the heap, which is the case for a large body that
  *     a pool parses
- * @param share the budget of the request
  * @param maxBytes the limit of the body
  */
-public record LimitedJsonBody(
-    InputStream body,
-    @Nullable String contentType,
-    boolean isBuffered,
-    ByteBudget.Share share,
-    long maxBytes)
+public record LimitedJsonBody(InputStream body, ApiCall call, boolean isBuffered, long maxBytes)
     implements HttpInputMessage {
-
   /**
    * Returns the value, or null for the JSON null. Throws {@code MALFORMED_REQUEST}, {@code
    * REQUEST_TOO_LARGE} or {@code TOO_MANY_REQUESTS}.
@@ -43,7 +36,8 @@ public record LimitedJsonBody(
         return streamed.parse(reader, charset);
       }
       return pools.<@Nullable Object, IOException>workIf(
-          isBuffered, () -> BudgetedJsonReader.parse(reader, body, charset, share, maxBytes));
+          isBuffered,
+          () -> BudgetedJsonReader.parse(reader, body, charset, call.budget(), maxBytes));
     } catch (JacksonException e) {
       throw JsonErrorTranslator.of(e);
     } catch (CharConversionException _) {
@@ -53,6 +47,7 @@ public record LimitedJsonBody(
 
   /** Returns the charset, or null for a Unicode encoding, which the parser detects itself. */
   private @Nullable Charset charset() {
+    String contentType = call.header(HttpHeaders.CONTENT_TYPE);
     if (contentType == null || contentType.indexOf(';') < 0) {
       return null;
     }
@@ -68,9 +63,7 @@ public record LimitedJsonBody(
   @Override
   public HttpHeaders getHeaders() {
     var headers = new HttpHeaders();
-    if (contentType != null) {
-      headers.set(HttpHeaders.CONTENT_TYPE, contentType);
-    }
+    headers.put(HttpHeaders.CONTENT_TYPE, call.headers(HttpHeaders.CONTENT_TYPE));
     return headers;
   }
 }

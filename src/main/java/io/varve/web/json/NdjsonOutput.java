@@ -6,41 +6,27 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Collection;
 import org.springframework.http.MediaType;
-import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SequenceWriter;
 import tools.jackson.databind.SerializationFeature;
-import tools.jackson.databind.json.JsonMapper;
 
 /** A response of JSON values, one per line ({@code application/x-ndjson}). Used by one thread. */
 public final class NdjsonOutput {
   /** Asks a proxy to pass on each line at once. */
-  private static final String UNBUFFERED = "X-Accel-Buffering";
+  public static final String UNBUFFERED = "X-Accel-Buffering";
 
   private final HttpServletResponse response;
   private final OutputStream out;
   private final ObjectWriter writer;
 
-  private NdjsonOutput(HttpServletResponse response, ObjectWriter writer) throws IOException {
+  /** Sets the headers of {@code response}. {@code writer} must not flush or close its target. */
+  public NdjsonOutput(HttpServletResponse response, ObjectWriter writer) throws IOException {
+    response.setContentType(MediaType.APPLICATION_NDJSON_VALUE);
+    response.setHeader(UNBUFFERED, "no");
     this.response = response;
     this.out = response.getOutputStream();
     this.writer = writer;
-  }
-
-  /** Sets the headers of {@code response} and returns the output to its body. */
-  public static NdjsonOutput to(HttpServletResponse response, ObjectWriter writer)
-      throws IOException {
-    response.setContentType(MediaType.APPLICATION_NDJSON_VALUE);
-    response.setHeader(UNBUFFERED, "no");
-    return new NdjsonOutput(response, writer);
-  }
-
-  /** Returns a writer of lines that does not flush, so {@link #flush} decides when to send. */
-  public static ObjectWriter writer(JsonMapper json) {
-    return json.writer()
-        .without(StreamWriteFeature.AUTO_CLOSE_TARGET)
-        .without(StreamWriteFeature.FLUSH_PASSED_TO_STREAM);
   }
 
   /** Adds a line. Throws if the client has disconnected. */

@@ -1,33 +1,27 @@
 package io.varve.web.json;
 
 import io.varve.web.limits.WorkPools;
-import io.varve.web.request.ApiRequest;
 import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.http.HttpInputMessage;
-import org.springframework.http.HttpOutputMessage;
 import org.springframework.http.MediaType;
 import org.springframework.http.converter.json.JacksonJsonHttpMessageConverter;
 import org.springframework.stereotype.Component;
-import org.springframework.web.context.request.RequestContextHolder;
-import org.springframework.web.context.request.ServletRequestAttributes;
-import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads and writes JSON for Spring MVC. Large bodies and responses are converted on a pool. The
- * request's thread only receives and sends their bytes.
+ * Reads and writes JSON for Spring MVC. Large bodies are parsed on a pool, and the request's thread
+ * only receives their bytes. A response that may be large goes through {@link JsonResponder}.
  */
 @Component
 final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {
   private final WorkPools pools;
-  private final ObjectWriter writer;
 
   OffloadingJsonConverter(JsonMapper json, WorkPools pools) {
     super(json);
-    this.writer = NdjsonOutput.writer(json);
+
     this.pools = pools;
   }
 
@@ -47,30 +41,5 @@ final class OffloadingJsonConverter extends JacksonJsonHttpMessageConverter {
     return message instanceof LimitedJsonBody body
         ? body.parse(getMapper().readerFor(getMapper().constructType(type.getType())), pools)
         : super.read(type, message, hints);
-  }
-
-  @Override
-  protected void writeInternal(
-      Object response,
-      ResolvableType type,
-      HttpOutputMessage message,
-      @Nullable Map<String, Object> hints)
-      throws IOException {
-    if (response instanceof OffloadableResponse pooled) {
-      BudgetedJsonWriter body =
-          BudgetedJsonWriter.ofResponse(
-              response, pooled.itemCount(), currentRequest().budget(), writer, pools);
-      if (body.length() >= 0) {
-        message.getHeaders().setContentLength(body.length());
-      }
-      body.sendTo(message.getBody());
-    } else {
-      super.writeInternal(response, type, message, hints);
-    }
-  }
-
-  private static ApiRequest currentRequest() {
-    var current = (ServletRequestAttributes) RequestContextHolder.currentRequestAttributes();
-    return ApiRequest.of(current.getRequest());
   }
 }

@@ -62,6 +62,17 @@ public final class WorkPools implements AutoCloseable {
     return isLong ? work(call) : call.run();
   }
 
+  /** Like {@link #workIf}, for a task without a result. */
+  public void runIf(boolean isLong, Runnable task) {
+    var _ =
+        workIf(
+            isLong,
+            () -> {
+              task.run();
+              return true;
+            });
+  }
+
   /** Runs and commits a transaction that is large or scans. It may wait for the log. */
   public <T extends @Nullable Object, E extends Exception> T write(Bulkhead.Call<T, E> call)
       throws E {

@@ -56,7 +56,7 @@ record ProblemExamples(JsonMapper json) implements ProblemCatalog {
     String traceId = ProblemWriter.isServerFault(code) ? "9b1c5e7f20a4d386" : null;
     byte[] sent =
         json.writeValueAsBytes(
-            ProblemJson.of(problem, instance(code), null, traceId, /* mayObserve= */ true));
+            ProblemJson.of(problem, instance(code), traceId, /* mayObserve= */ true));
     LinkedHashMap<String, Object> body = json.readerFor(LinkedHashMap.class).readValue(sent);
     // The document lists the facts in the order of the error.
     Stream.concat(problem.context().keySet().stream(), Stream.of("traceId"))

@@ -152,11 +152,7 @@ public record ProblemJson(
 
   /** Creates the body; {@code mayObserve} tells whether the caller may read the status. */
   static ProblemJson of(
-      StoreException problem,
-      String instance,
-      @Nullable Long line,
-      @Nullable String traceId,
-      boolean mayObserve) {
+      StoreException problem, String instance, @Nullable String traceId, boolean mayObserve) {
     ErrorCode code = problem.code();
     Map<String, @Nullable Object> facts = new HashMap<>(problem.context());
     if (!mayObserve && HttpStatuses.of(code).is5xxServerError()) {
@@ -172,7 +168,6 @@ public record ProblemJson(
         mayObserve && code == ErrorCode.DISK_FULL ? problem.getMessage() : problem.detail());
     facts.put("instance", instance);
     facts.put("retryable", code.retryable());
-    facts.put("line", line);
     facts.put("traceId", traceId);
     if (facts.get("conflicts") instanceof List<?> all) {
       facts.put(

@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.http.HttpHeaders;
@@ -30,30 +29,16 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Writes errors as {@code application/problem+json} (RFC 9457). */
 @Component
-public final class ProblemWriter {
+public record ProblemWriter(
+    JsonMapper json,
+    MvccTransactionManager transactions,
+    RejectionMeters rejections,
+    AuditLog audit,
+    RevisionHeaders headers) {
   private static final Logger log = LoggerFactory.getLogger(ProblemWriter.class);
 
   private static final String MEDIA_TYPE = "application/problem+json";
   private static final long MS_PER_SECOND = 1000;
-
-  private final JsonMapper json;
-  private final MvccTransactionManager transactions;
-  private final RejectionMeters rejections;
-  private final AuditLog audit;
-  private final RevisionHeaders headers;
-
-  ProblemWriter(
-      JsonMapper json,
-      MvccTransactionManager transactions,
-      RejectionMeters rejections,
-      AuditLog audit,
-      RevisionHeaders headers) {
-    this.json = json;
-    this.transactions = transactions;
-    this.rejections = rejections;
-    this.audit = audit;
-    this.headers = headers;
-  }
 
   /** A filter that responds with the problem that a later filter throws. */
   public void rejectOnError(ApiRequest request, HttpServletResponse response, ApiFilter.Chain chain)
@@ -82,7 +67,7 @@ public final class ProblemWriter {
           "Cannot send an error, since the response is already committed: {}", problem.toString());
       return;
     }
-    ProblemJson body = body(call, problem, /* line= */ null);
+    ProblemJson body = body(call, problem);
     byte[] bytes = json.writeValueAsBytes(body);
     call.discardResponse();
     call.setStatus(body.status());
@@ -91,13 +76,12 @@ public final class ProblemWriter {
     call.respond(MEDIA_TYPE, bytes.length).write(bytes);
   }
 
-  /** Returns the body of a problem, and logs a server fault; {@code line} is for bulk loads. */
-  public static ProblemJson body(ApiCall call, StoreException problem, @Nullable Long line) {
+  /** Returns the body of a problem, and logs a server fault. */
+  public static ProblemJson body(ApiCall call, StoreException problem) {
     String traceId = isServerFault(problem.code()) ? logWithTraceId(call, problem) : null;
     Caller caller = call.callerOrNull();
     boolean mayObserve = caller != null && caller.mayObserve();
-    return ProblemJson.of(
-        problem, PercentEncoding.toValidPath(call.uri()), line, traceId, mayObserve);
+    return ProblemJson.of(problem, PercentEncoding.toValidPath(call.uri()), traceId, mayObserve);
   }
 
   static boolean isServerFault(ErrorCode code) {

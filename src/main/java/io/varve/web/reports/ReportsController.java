@@ -2,19 +2,18 @@ package io.varve.web.reports;
 
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.StoreErrors;
 import io.varve.model.capacity.HeapShare;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
-import io.varve.web.auth.Requires;
+import io.varve.web.auth.DataApi;
 import io.varve.web.http.GetJson;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResult;
 import io.varve.web.openapi.Doc;
-import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ApiCall;
 import io.varve.web.request.Caller;
 import java.util.Comparator;
 import java.util.List;
@@ -24,12 +23,9 @@ import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.ResponseStatus;
-import org.springframework.web.bind.annotation.RestController;
 
 /** Takes and lists the reports of instances. */
-@RestController
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(name = "Ranges and history")
+@DataApi("Ranges and history")
 final class ReportsController {
   private static final String PATH = "/v1/reports";
 
@@ -49,8 +45,8 @@ final class ReportsController {
   @ApiResult("The report was taken.")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   @PostMapping(path = PATH, consumes = MediaType.APPLICATION_JSON_VALUE)
-  void sendReport(ApiRequest request, @RequestBody ReportJson body) {
-    Caller caller = request.caller();
+  void sendReport(ApiCall call, @RequestBody ReportJson body) {
+    Caller caller = call.caller();
     caller.requireSome(Action.READ);
     body.check();
     body.prefixes().forEach(prefix -> caller.requireReader(ReportJson.rangeOf(prefix)));
@@ -70,11 +66,10 @@ final class ReportsController {
   @ApiParams.Range
   @ApiResult("The reports.")
   @GetJson(PATH)
-  ReportsResponse listReports(ApiRequest request) {
-    KeyRange range = request.query().range();
-    request.caller().requireSome(Action.READ, range);
-    KeyRanges readable = request.caller().principal().of(Action.READ);
-    KeyRanges asked = KeyRanges.of(readable.within(range));
+  ReportsResponse listReports(ApiCall call) {
+    KeyRange range = call.query().range();
+    KeyRanges asked = call.caller().readableIn(range);
+    KeyRanges readable = call.caller().principal().of(Action.READ);
     ReportTable.Listing all = table.list();
     List<ReceivedJson> found =
         all.rows().stream()
@@ -89,7 +84,7 @@ final class ReportsController {
                 Comparator.comparing(ReceivedJson::caller)
                     .thenComparing(each -> each.report().instance()))
             .toList();
-    request.budget().add(found.stream().mapToLong(each -> each.report().heapBytes()).sum());
+    call.budget().add(found.stream().mapToLong(each -> each.report().heapBytes()).sum());
     return new ReportsResponse(found, all.isComplete());
   }
 

@@ -3,6 +3,7 @@ package io.varve.web.request;
 import io.varve.model.AccessErrors;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
+import io.varve.model.KeyRanges;
 import io.varve.model.StoreErrors;
 import io.varve.security.Identity;
 import io.varve.security.access.Action;
@@ -154,6 +155,12 @@ public final class Caller {
       recordDenial(action, range);
       throw AccessErrors.forbidden(action.verb(), range);
     }
+  }
+
+  /** Returns the keys of the range that the caller may read. Throws FORBIDDEN if there are none. */
+  public KeyRanges readableIn(KeyRange range) {
+    requireSome(Action.READ, range);
+    return KeyRanges.of(principal.of(Action.READ).within(range));
   }
 
   /** Throws FORBIDDEN unless the caller may read all keys of these conditions. */

@@ -4,7 +4,6 @@ import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.web.input.JsonBodyReader;
 import io.varve.web.json.JsonResponder;
-import io.varve.web.json.OffloadableResponse;
 import io.varve.web.request.ApiCall;
 import io.varve.web.request.ApiRequest;
 import jakarta.servlet.ServletException;
@@ -133,8 +132,7 @@ public final class DataRoute {
     try {
       Object result = handler.getMethod().invoke(handler.getBean(), values);
       if (result != null) {
-        responses.send(
-            call, result, result instanceof OffloadableResponse many ? many.itemCount() : 0);
+        responses.send(call, result, /* items= */ 0);
       }
     } catch (InvocationTargetException e) {
       throw e.getCause() instanceof Exception thrown ? thrown : new ServletException(e.getCause());

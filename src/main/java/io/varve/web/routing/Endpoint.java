@@ -7,6 +7,7 @@ import io.varve.web.input.EndpointInputSpec;
 import io.varve.web.request.ApiCall;
 import io.varve.web.request.Caller;
 import java.io.IOException;
+import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.web.method.HandlerMethod;
 
 /**
@@ -19,7 +20,8 @@ record Endpoint(Requires.Permission permission, EndpointInputSpec input) {
   /** Throws {@code INTERNAL_ERROR} if neither the method nor its class has {@link Requires}. */
   static Endpoint of(HandlerMethod method) {
     Requires own = method.getMethodAnnotation(Requires.class);
-    Requires required = own == null ? method.getBeanType().getAnnotation(Requires.class) : own;
+    Requires required =
+        own == null ? AnnotationUtils.findAnnotation(method.getBeanType(), Requires.class) : own;
     if (required == null) {
       throw StoreErrors.internal("determine the required rights", null);
     }

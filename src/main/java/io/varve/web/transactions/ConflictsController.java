@@ -3,25 +3,21 @@ package io.varve.web.transactions;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.KeyRange;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.conflict.HotKeys.Frequent;
-import io.varve.web.auth.Requires;
+import io.varve.web.auth.DataApi;
 import io.varve.web.http.GetJson;
 import io.varve.web.json.Bytes;
 import io.varve.web.openapi.ApiResult;
 import io.varve.web.openapi.Doc;
-import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ApiCall;
 import io.varve.web.request.Caller;
 import java.util.List;
-import org.springframework.web.bind.annotation.RestController;
 
 /** Reports the keys that most transactions conflict on. */
-@RestController
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(name = "Transactions")
+@DataApi("Transactions")
 record ConflictsController(MvccTransactionManager transactions) {
   private static final int DEFAULT_KEYS = 10;
   private static final int MAX_KEYS = 256;
@@ -38,9 +34,9 @@ record ConflictsController(MvccTransactionManager transactions) {
       example = "10")
   @ApiResult("The keys.")
   @GetJson("/v1/conflicts/top")
-  TopConflicts getTopConflicts(ApiRequest request) {
-    int limit = request.query().count("limit", DEFAULT_KEYS, MAX_KEYS);
-    Caller caller = request.caller();
+  TopConflicts getTopConflicts(ApiCall call) {
+    int limit = call.query().count("limit", DEFAULT_KEYS, MAX_KEYS);
+    Caller caller = call.caller();
     caller.requireSome(Action.READ);
     return new TopConflicts(
         transactions

@@ -83,7 +83,7 @@ record TransactionJson(
     }
   }
 
-  static TransactionJson of(TransactionStatus status) {
+  static TransactionJson of(TransactionStatus status, @Nullable List<ResultJson> results) {
     TransactionStatus.Lease lease = status.lease();
     CommittedTransaction commit = status.commit();
     if (commit != null) {
@@ -103,22 +103,7 @@ record TransactionJson(
         null,
         null,
         null,
-        null);
-  }
-
-  TransactionJson with(List<ResultJson> first) {
-    return new TransactionJson(
-        id,
-        state,
-        isolation,
-        readOnly,
-        snapshotRevision,
-        expiresAt,
-        label,
-        revision,
-        durableRevision,
-        generatedKeys,
-        first);
+        results);
   }
 
   static TransactionJson committed(
@@ -129,11 +114,7 @@ record TransactionJson(
         id, State.COMMITTED, null, null, null, null, null, revision, durableRevision, keys, null);
   }
 
-  static TransactionJson rolledBack(String id) {
-    return ended(id, State.ROLLED_BACK);
-  }
-
-  private static TransactionJson ended(String id, State state) {
+  static TransactionJson ended(String id, State state) {
     return new TransactionJson(id, state, null, null, null, null, null, null, null, null, null);
   }
 }

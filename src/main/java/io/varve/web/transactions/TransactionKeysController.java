@@ -2,7 +2,6 @@ package io.varve.web.transactions;
 
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.api.ErrorCode;
@@ -12,7 +11,7 @@ import io.varve.txn.WriteView;
 import io.varve.txn.ops.ConditionalTxn;
 import io.varve.txn.ops.Operation.Delete;
 import io.varve.txn.ops.Operation.Put;
-import io.varve.web.auth.Requires;
+import io.varve.web.auth.DataApi;
 import io.varve.web.data.ApiEntryResponses;
 import io.varve.web.data.EntryResponseWriter;
 import io.varve.web.data.Preconditions;
@@ -39,15 +38,12 @@ import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestMethod;
 import org.springframework.web.bind.annotation.ResponseStatus;
-import org.springframework.web.bind.annotation.RestController;
 
 /**
  * Reads and writes single keys in an interactive transaction, at its snapshot and with its own
  * writes.
  */
-@RestController
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(name = "Transactions")
+@DataApi("Transactions")
 @RequestMapping(
     path = {
       "/v1/transactions/{id}/kv/**",
@@ -61,7 +57,6 @@ record TransactionKeysController(
     RevisionHeaders headers,
     EntryResponseWriter responses,
     ValueBodyReader values) {
-
   @Operation(summary = "Read a key in a transaction")
   @ApiParams.TransactionId
   @ApiParams.Key

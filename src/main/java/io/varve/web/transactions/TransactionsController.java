@@ -4,7 +4,6 @@ import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.security.access.Action;
@@ -16,10 +15,11 @@ import io.varve.txn.interactive.TransactionStatus;
 import io.varve.txn.interactive.TurnRequest;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.auth.Requires;
+import io.varve.web.auth.DataApi;
 import io.varve.web.data.OperationList;
 import io.varve.web.data.ResultJson;
 import io.varve.web.data.TxnRequest.OperationJson;
+import io.varve.web.data.scan.EntryPageReader;
 import io.varve.web.data.write.WriteExecutor;
 import io.varve.web.http.GetJson;
 import io.varve.web.http.PostJson;
@@ -46,17 +46,14 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.ResponseStatus;
-import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
 /**
- * Begins, commits and rolls back interactive transactions, as a whole or to a savepoint. Other
- * controllers run operations in them.
+ * Begins interactive transactions, runs scans and lists of operations in them, and commits them or
+ * rolls them back, as a whole or to a savepoint.
  */
-@RestController
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(
-    name = "Transactions",
+@DataApi(
+    value = "Transactions",
     description = "Atomic operations on many keys, in one request or in several.")
 record TransactionsController(
     MvccTransactionManager transactions,
@@ -92,13 +89,13 @@ record TransactionsController(
     if (begun.lease() != null) {
       headers.set(call, begun.lease().snapshot());
     }
-    TransactionJson json = TransactionJson.of(begun);
-    if (begin.operations() != null) {
-      json = json.with(runOrRollBack(call, first, caller.transaction(begun.id())));
-    }
+    List<ResultJson> results =
+        begin.operations() == null
+            ? null
+            : runOrRollBack(call, first, caller.transaction(begun.id()));
     call.setStatus(HttpStatus.CREATED.value());
     call.setHeader(HttpHeaders.LOCATION, call.contextPath() + PATH + "/" + begun.id());
-    responses.send(call, json, first.sent().size());
+    responses.send(call, TransactionJson.of(begun, results), first.sent().size());
   }
 
   /** Begins the transaction. No permit of a bulkhead is held during the wait for a turn. */
@@ -135,7 +132,42 @@ record TransactionsController(
   @ApiResult("The state of the transaction.")
   @GetJson(PATH + "/{id}")
   TransactionJson getTransaction(ApiCall call, @PathVariable String id) {
-    return TransactionJson.of(transactions.interactive().status(call.caller().transaction(id)));
+    return TransactionJson.of(
+        transactions.interactive().status(call.caller().transaction(id)), null);
+  }
+
+  @Operation(summary = "Read a range in a transaction")
+  @ApiParams.TransactionId
+  @ApiParams.Range
+  @ApiParams.Page
+  @ApiErrors.InTransaction
+  @ApiResult(value = "A page.", body = EntryPageReader.EntriesResponse.class)
+  @GetJson(PATH + "/{id}/entries")
+  void getEntriesInTransaction(ApiCall call, @PathVariable String id) throws IOException {
+    EntryPageReader.EntriesResponse page = operations.page(call, id);
+    responses.send(call, page, page.entries().size());
+  }
+
+  @Operation(
+      summary = "Run operations in a transaction",
+      description = "Either all operations run or none.")
+  @ApiParams.TransactionId
+  @ApiErrors.InTransaction
+  @ApiErrors.OfOperations
+  @ApiResult(value = "The results, one per operation.", body = OperationsResponse.class)
+  @PostJson(PATH + "/{id}/operations")
+  @ApiParams.Step
+  @DataCall
+  void runOperationsInTransaction(
+      ApiCall call, @PathVariable String id, @RequestBody OperationsRequest body)
+      throws IOException {
+    List<ResultJson> results =
+        operations.run(
+            call,
+            operations.authorize(call, body.operations()),
+            call.caller().transaction(id),
+            TransactionOperations.step(call));
+    responses.send(call, new OperationsResponse(results), results.size());
   }
 
   @Operation(
@@ -154,14 +186,14 @@ record TransactionsController(
       @PathVariable String id,
       @RequestBody(required = false) @Nullable CommitRequest body)
       throws IOException {
-    Caller caller = call.caller();
-    TransactionRef transaction = caller.transaction(id);
     TransactionOperations.Authorized last =
         operations.authorize(call, body == null ? null : body.operations());
     long step = TransactionOperations.step(call);
     boolean isInSlot = call.header(CallId.HEADER) != null;
     writes.run(
-        call, new CommitCommand(id, transaction, caller, last, step, call.attribution(), isInSlot));
+        call,
+        new TransactionOperations.Commit(
+            id, call.caller(), last, step, call.attribution(), isInSlot));
   }
 
   @Operation(
@@ -173,7 +205,7 @@ record TransactionsController(
   @PostMapping(path = PATH + "/{id}/rollback", produces = MediaType.APPLICATION_JSON_VALUE)
   TransactionJson rollbackTransaction(ApiCall call, @PathVariable String id) {
     transactions.interactive().rollback(call.caller().transaction(id));
-    return TransactionJson.rolledBack(id);
+    return TransactionJson.ended(id, TransactionJson.State.ROLLED_BACK);
   }
 
   @Operation(summary = "Create a savepoint in a transaction")
@@ -220,6 +252,15 @@ record TransactionsController(
         .rollbackTo(call.caller().transaction(id), TransactionOperations.step(call), number);
     return new SavepointResponse(number);
   }
+
+  @Schema(description = "Operations to run in order.")
+  record OperationsRequest(
+      @Doc("The operations, of any kind.") @JsonDeserialize(as = OperationList.class)
+          @Nullable List<@Nullable OperationJson> operations)
+      implements StreamedJsonReader.Streamable {}
+
+  @Schema(description = "The results of operations in a transaction.")
+  record OperationsResponse(@Doc("The results, one per operation.") List<ResultJson> results) {}
 
   @Schema(description = "The operations that a transaction runs before it commits.")
   record CommitRequest(

@@ -6,14 +6,12 @@ import io.swagger.v3.oas.annotations.enums.ParameterIn;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.feed.ChangeFeed;
 import io.varve.model.StoreId;
 import io.varve.model.api.ErrorCode;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
-import io.varve.web.auth.Requires;
-import io.varve.web.json.NdjsonOutput;
+import io.varve.web.auth.DataApi;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.request.ApiRequest;
@@ -26,41 +24,21 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Streams commits as they are made. */
-@RestController
+@DataApi(value = "Watch", description = "A stream of commits.")
 @ServedBy(ServedBy.Node.LOCAL_CURRENT)
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(name = "Watch", description = "A stream of commits.")
-final class WatchController {
+record WatchController(
+    MvccTransactionManager transactions,
+    WatcherLimit watcherLimit,
+    WatchStreamer streams,
+    WatchMeters meters,
+    ObjectWriter writer) {
   private static final String PATH = "/v1/watch";
 
   /** The header that lists the stores through which a range is mirrored, this store last. */
   private static final String ORIGINS = "Varve-Origins";
-
-  private final MvccTransactionManager transactions;
-
-  private final WatcherLimit watcherLimit;
-  private final WatchStreamer streams;
-  private final WatchMeters meters;
-  private final ObjectWriter writer;
-
-  WatchController(
-      MvccTransactionManager transactions,
-      WatcherLimit watcherLimit,
-      WatchStreamer streams,
-      WatchMeters meters,
-      JsonMapper json) {
-    this.transactions = transactions;
-
-    this.watcherLimit = watcherLimit;
-    this.streams = streams;
-    this.meters = meters;
-    this.writer = NdjsonOutput.writer(json);
-  }
 
   @Operation(
       operationId = "watch",
@@ -189,7 +167,7 @@ final class WatchController {
       return;
     }
     try (WatcherLimit.Permit _ = watcherLimit.acquire(caller.principal().id())) {
-      streams.send(request, watch, caller.identity(), feed, out);
+      streams.send(request.call(), watch, feed, out);
     } catch (UncheckedIOException e) {
       meters.disconnected();
       throw e.getCause();

@@ -227,19 +227,14 @@ final class WatchEncoder {
     if (value == null) {
       return new Change(Bytes.of(key), null, null, null, true, expired, previous);
     }
-    if (value.isRenewal()) {
-      return new Change(
-          Bytes.of(key), null, null, ExpiryParser.expiresAt(value), null, null, previous);
-    }
-    return request.values()
-        ? new Change(
-            Bytes.of(key),
-            Bytes.of(value),
-            value.contentType(),
-            ExpiryParser.expiresAt(value),
-            null,
-            null,
-            previous)
-        : new Change(Bytes.of(key), null, null, null, null, null, previous);
+    boolean hasValue = request.values() && !value.isRenewal();
+    return new Change(
+        Bytes.of(key),
+        hasValue ? Bytes.of(value) : null,
+        hasValue ? value.contentType() : null,
+        hasValue || value.isRenewal() ? ExpiryParser.expiresAt(value) : null,
+        null,
+        null,
+        previous);
   }
 }

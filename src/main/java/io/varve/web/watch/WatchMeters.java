@@ -37,20 +37,12 @@ final class WatchMeters {
     this.disconnected = ended("client", registry);
     this.closed = ended("goaway", registry);
     this.failed = ended("error", registry);
-    gauge(
-            "varve.watchers",
-            stats -> stats.watchers() - stats.behind(),
-            "Open watches, by state; a watch that is behind reads its commits from"
-                + " the commit log")
+    String watchers =
+        "Open watches, by state; a watch that is behind reads its commits from the commit log";
+    gauge("varve.watchers", stats -> stats.watchers() - stats.behind(), watchers)
         .tag("state", "current")
         .register(registry);
-    gauge(
-            "varve.watchers",
-            FeedStats::behind,
-            "Open watches, by state; a watch that is behind reads its commits from"
-                + " the commit log")
-        .tag("state", "behind")
-        .register(registry);
+    gauge("varve.watchers", FeedStats::behind, watchers).tag("state", "behind").register(registry);
     gauge(
             "varve.watch.lag",
             this::lagSeconds,

@@ -2,6 +2,7 @@ package io.varve.web.watch;
 
 import io.varve.model.StoreId;
 import io.varve.web.json.BudgetedJsonWriter;
+import io.varve.web.json.NdjsonOutput;
 import io.varve.web.limits.ByteBudget;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.ByteArrayOutputStream;
@@ -19,9 +20,6 @@ import tools.jackson.databind.ObjectWriter;
  * the client has disconnected. Used by one thread.
  */
 final class WatchOutput {
-  /** Asks a proxy to pass on each event at once. */
-  private static final String UNBUFFERED = "X-Accel-Buffering";
-
   /** How long a client waits before it connects again, unless it is told otherwise. */
   static final long RETRY_MS = 1_000;
 
@@ -53,7 +51,7 @@ final class WatchOutput {
   void start() {
     response.setContentType(
         isSse ? MediaType.TEXT_EVENT_STREAM_VALUE : MediaType.APPLICATION_NDJSON_VALUE);
-    response.setHeader(UNBUFFERED, "no");
+    response.setHeader(NdjsonOutput.UNBUFFERED, "no");
     response.setHeader(HttpHeaders.CACHE_CONTROL, "no-store, no-transform");
     if (isSse) {
       write(("retry: " + RETRY_MS + "\n\n").getBytes(StandardCharsets.US_ASCII));
@@ -64,11 +62,7 @@ final class WatchOutput {
   /** The bytes of a short line or event. */
   byte[] encode(WatchJson line) {
     var encoded = new ByteArrayOutputStream();
-    try {
-      encode(line, encoded);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    unchecked(() -> encode(line, encoded));
     return encoded.toByteArray();
   }
 
@@ -101,34 +95,34 @@ final class WatchOutput {
 
   /** Adds encoded bytes. Blocks while the client does not read. */
   void write(byte[] encoded) {
-    try {
-      response.getOutputStream().write(encoded);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    unchecked(() -> response.getOutputStream().write(encoded));
   }
 
   /** Adds encoded lines. Blocks while the client does not read. */
   void write(BudgetedJsonWriter lines) {
-    try {
-      lines.sendTo(response.getOutputStream());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    unchecked(() -> lines.sendTo(response.getOutputStream()));
   }
 
   /** Sends the lines that were added. */
   void flush() {
-    try {
-      response.flushBuffer();
-      flushedNanos = System.nanoTime();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    unchecked(response::flushBuffer);
+    flushedNanos = System.nanoTime();
   }
 
   /** Returns how long ago something was last sent. */
   long quietNanos() {
     return System.nanoTime() - flushedNanos;
+  }
+
+  private interface Output {
+    void run() throws IOException;
+  }
+
+  private static void unchecked(Output output) {
+    try {
+      output.run();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

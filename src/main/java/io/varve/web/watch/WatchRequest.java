@@ -10,6 +10,7 @@ import io.varve.web.http.FieldValidation;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.request.ApiRequest;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,6 @@ record WatchRequest(
     Duration progress) {
   private static final String LAST_EVENT_ID = "Last-Event-ID";
 
-  private static final Duration DEFAULT_PROGRESS = Duration.ofSeconds(10);
   private static final Duration MIN_PROGRESS = Duration.ofSeconds(1);
   private static final Duration MAX_PROGRESS = Duration.ofMinutes(5);
 
@@ -85,29 +85,19 @@ record WatchRequest(
     return KeyRange.single(key);
   }
 
-  /**
-   * Returns where to start. A browser repeats the URL when it resumes, so its header takes
-   * precedence.
-   */
+  /** A browser repeats the URL when it resumes, so its header takes precedence over the query. */
   private static Start start(QueryParameters query, @Nullable String lastEventId) {
-    Start first = start(query);
-    return lastEventId == null || lastEventId.isEmpty() ? first : after(LAST_EVENT_ID, lastEventId);
-  }
-
-  private static Start start(QueryParameters query) {
-    boolean snapshot = query.flag("snapshot");
+    Start first = query.flag("snapshot") ? new Start.Snapshot() : new Start.Now();
     String after = query.text("after");
-    if (after == null) {
-      return snapshot ? new Start.Snapshot() : new Start.Now();
-    }
-    if (snapshot) {
-      throw StoreErrors.malformed("snapshot", "Give snapshot or after, not both.");
-    }
     TagName tag = query.tag("after");
-    if (tag != null) {
-      return new Start.AfterTag(tag);
+    if (after != null && first instanceof Start.Snapshot) {
+      throw StoreErrors.malformed("snapshot", "Give snapshot or after, not both.");
+    } else if (tag != null) {
+      first = new Start.AfterTag(tag);
+    } else if (after != null) {
+      first = after.equals("oldest") ? new Start.Oldest() : after("after", after);
     }
-    return after.equals("oldest") ? new Start.Oldest() : after("after", after);
+    return lastEventId == null || lastEventId.isEmpty() ? first : after(LAST_EVENT_ID, lastEventId);
   }
 
   private static Start.After after(String field, String text) {
@@ -134,10 +124,7 @@ record WatchRequest(
   }
 
   private static Duration progress(QueryParameters query) {
-    String text = query.text("progress");
-    if (text == null) {
-      return DEFAULT_PROGRESS;
-    }
+    String text = Objects.requireNonNullElse(query.text("progress"), "PT10S");
     Duration progress = FieldValidation.duration("progress", text, "PT10S");
     if (progress.compareTo(MIN_PROGRESS) < 0 || progress.compareTo(MAX_PROGRESS) > 0) {
       throw StoreErrors.malformed("progress", "This must be PT1S to PT5M.");

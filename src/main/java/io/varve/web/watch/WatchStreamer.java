@@ -23,8 +23,7 @@ import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.problem.ProblemWriter;
-import io.varve.web.request.ApiRequest;
-import io.varve.web.request.ClientDisconnectValve;
+import io.varve.web.request.ApiCall;
 import io.varve.web.watch.WatchJson.GoAway.Reason;
 import java.time.Duration;
 import java.util.Collections;
@@ -56,8 +55,8 @@ record WatchStreamer(
    * the stream fails. A refusal is thrown before the first byte is sent. Throws {@link
    * java.io.UncheckedIOException} if the client has disconnected.
    */
-  void send(
-      ApiRequest request, WatchRequest watch, Identity caller, ChangeFeed feed, WatchOutput out) {
+  void send(ApiCall call, WatchRequest watch, ChangeFeed feed, WatchOutput out) {
+    Identity caller = call.caller().identity();
 
     Revision start = startRevision(watch, feed);
     try (Watcher watcher = watch(feed, watch, start)) {
@@ -65,7 +64,7 @@ record WatchStreamer(
       if (watch.mirror() != null && watch.start() instanceof WatchRequest.Start.Snapshot) {
         watcher.pinLog();
       }
-      var stream = new Stream(request, watch, caller, out);
+      var stream = new Stream(call, watch, caller, out);
       out.start();
       WatchJson last;
       try {
@@ -75,7 +74,10 @@ record WatchStreamer(
         if (end != null) {
           last = goAway(Reason.of(end));
         } else {
-          last = caller.hasSameRights() ? failure(request, e) : goAway(Reason.ACCESS_CHANGED);
+          last =
+              caller.hasSameRights()
+                  ? new WatchJson.Failure(ProblemWriter.body(call, withRemedy(e)))
+                  : goAway(Reason.ACCESS_CHANGED);
         }
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
@@ -126,13 +128,8 @@ record WatchStreamer(
     return new WatchJson.GoAway(reason, WatchOutput.RETRY_MS);
   }
 
-  private static WatchJson failure(ApiRequest request, StoreException e) {
-    return new WatchJson.Failure(
-        ProblemWriter.body(request.call(), withRemedy(e), /* line= */ null));
-  }
-
   private final class Stream {
-    private final ApiRequest request;
+    private final ApiCall call;
     private final WatchRequest watch;
     private final Identity caller;
 
@@ -145,25 +142,23 @@ record WatchStreamer(
 
     private long snapshotEntries;
 
-    Stream(ApiRequest request, WatchRequest watch, Identity caller, WatchOutput out) {
-      this.request = request;
+    Stream(ApiCall call, WatchRequest watch, Identity caller, WatchOutput out) {
+      this.call = call;
       this.watch = watch;
       this.caller = caller;
 
       this.out = out;
-      this.share = request.budget();
+      this.share = call.budget();
       this.encoder = new WatchEncoder(watch, caller.principal(), transactions, out, share);
     }
 
     /** Sends the requested events until the server has a reason to end the stream. */
     Reason send(Watcher watcher, Revision start) throws InterruptedException {
-      if (watch.start() instanceof WatchRequest.Start.Snapshot) {
-        Reason early = sendSnapshot(watcher, start);
-        if (early != null) {
-          return early;
-        }
-      }
-      return streamCommits(watcher);
+      Reason early =
+          watch.start() instanceof WatchRequest.Start.Snapshot
+              ? sendSnapshot(watcher, start)
+              : null;
+      return early == null ? streamCommits(watcher) : early;
     }
 
     /** Sends the entries. Returns null once all are sent, otherwise why the stream ends. */
@@ -267,8 +262,7 @@ record WatchStreamer(
     private void sendProgressIfDue(long upTo) {
       long quietNanos = out.quietNanos();
       if (quietNanos >= watch.progress().toNanos()
-          || (quietNanos >= CHECK_INTERVAL.toNanos()
-              && ClientDisconnectValve.isClosedByClient(request))) {
+          || (quietNanos >= CHECK_INTERVAL.toNanos() && call.isAbandoned())) {
         sendProgress(upTo);
       }
     }

@@ -70,9 +70,11 @@ final class ProblemJsonTest {
   void fields_matchTheContextOfAllErrors() throws ReflectiveOperationException {
     Set<String> sent = new TreeSet<>();
     Set<String> notSent = new TreeSet<>();
-    for (StoreException error : allErrors()) {
-      JsonNode body =
-          JSON.readTree(JSON.writeValueAsBytes(ProblemJson.of(error, "/", 1L, "id", true)));
+    List<StoreException> errors = new ArrayList<>(allErrors());
+    // A bulk load adds this fact to the problem of a line.
+    errors.add(StoreErrors.error(ErrorCode.MALFORMED_REQUEST, "Bad.", Map.of("line", 1L)));
+    for (StoreException error : errors) {
+      JsonNode body = JSON.readTree(JSON.writeValueAsBytes(ProblemJson.of(error, "/", "id", true)));
       body.propertyNames().stream().filter(body::hasNonNull).forEach(sent::add);
       error.context().keySet().stream()
           .filter(name -> !body.hasNonNull(name))
@@ -93,10 +95,9 @@ final class ProblemJsonTest {
             LimitErrors.writeStall(7771, 1, 1),
             LimitErrors.compactionBehind(7771, 7772, 1),
             IdempotencyErrors.tooManyIdempotencyRecords(7771, 7772, 1))) {
-      assertThat(JSON.writeValueAsString(ProblemJson.of(error, "/", null, null, false)))
+      assertThat(JSON.writeValueAsString(ProblemJson.of(error, "/", null, false)))
           .doesNotContain("777");
-      assertThat(JSON.writeValueAsString(ProblemJson.of(error, "/", null, null, true)))
-          .contains(":7771");
+      assertThat(JSON.writeValueAsString(ProblemJson.of(error, "/", null, true))).contains(":7771");
     }
   }
 
@@ -109,7 +110,7 @@ final class ProblemJsonTest {
   }
 
   private static boolean isRetryable(StoreException error) {
-    return ProblemJson.of(error, "/", null, null, true).retryable();
+    return ProblemJson.of(error, "/", null, true).retryable();
   }
 
   /** Calls every public factory: no other code can give an error its context. */

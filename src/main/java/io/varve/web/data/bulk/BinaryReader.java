@@ -160,7 +160,7 @@ final class BinaryReader extends OperationReader {
 
   @Override
   StoreException locate(StoreException problem) {
-    return StoreErrors.atOffset(problem, offset());
+    return StoreErrors.atOffset(super.locate(problem), offset());
   }
 
   private int intAt(int index) {

@@ -6,7 +6,6 @@ import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.LimitErrors;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
@@ -16,7 +15,7 @@ import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.bulk.AdaptiveBatchReport;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
-import io.varve.web.auth.Requires;
+import io.varve.web.auth.DataApi;
 import io.varve.web.compression.DecompressingInputStream;
 import io.varve.web.http.FieldValidation;
 import io.varve.web.http.HttpStatuses;
@@ -26,7 +25,6 @@ import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
-import io.varve.web.problem.ProblemJson;
 import io.varve.web.problem.ProblemWriter;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
@@ -41,19 +39,20 @@ import org.apache.catalina.connector.ClientAbortException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.PostMapping;
-import org.springframework.web.bind.annotation.RestController;
-import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Accepts bulk loads of any length: NDJSON or binary entries, committed in chunks as they arrive.
  */
-@RestController
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(name = "Batch and bulk", description = "Many writes in one request.")
-final class BulkController {
-
+@DataApi(value = "Batch and bulk", description = "Many writes in one request.")
+record BulkController(
+    MvccTransactionManager transactions,
+    WebLimits limits,
+    Bulkheads bulkheads,
+    JsonMapper json,
+    ObjectWriter writer,
+    InstantSource clock) {
   /**
    * Once a response has begun, nginx stops sending the request as soon as it would have to wait.
    */
@@ -64,27 +63,6 @@ final class BulkController {
 
   private static final long MAX_BUFFERED_BYTES = 1 << 30;
   private static final long RETRY_MS = 1_000;
-
-  private final MvccTransactionManager transactions;
-  private final WebLimits limits;
-  private final InstantSource clock;
-  private final Bulkheads bulkheads;
-  private final ObjectReader reader;
-  private final ObjectWriter writer;
-
-  BulkController(
-      MvccTransactionManager transactions,
-      WebLimits limits,
-      Bulkheads bulkheads,
-      JsonMapper json,
-      InstantSource clock) {
-    this.transactions = transactions;
-    this.limits = limits;
-    this.clock = clock;
-    this.bulkheads = bulkheads;
-    this.reader = json.readerFor(BulkLine.class);
-    this.writer = NdjsonOutput.writer(json);
-  }
 
   /**
    * Reads the body to its end or to the first bad line. The response has a line for each chunk and
@@ -174,20 +152,11 @@ final class BulkController {
     long expected = query.number("expected", 0);
     transactions.requireWritable();
     request.budget().add(BulkLoad.OPEN_BYTES);
-    load(request, response, label, attribution, expected);
-  }
 
-  private void load(
-      ApiRequest request,
-      HttpServletResponse response,
-      @Nullable String label,
-      @Nullable Attribution attribution,
-      long expected)
-      throws IOException {
     OperationReader lines = open(request);
     await(request, lines);
     var _ = bulkheads.bulkLoad(() -> true); // a refusal here still sets the status
-    var progress = new BulkResponse(NdjsonOutput.to(response, writer));
+    var progress = new BulkResponse(new NdjsonOutput(response, writer));
     if (Objects.toString(request.getHeader("Prefer"), "").contains(AFTER_BODY)) {
       response.setBufferSize(RESPONSE_BYTES);
       progress.leaveLinesBuffered();
@@ -195,16 +164,21 @@ final class BulkController {
     AdaptiveBatchWriter chunks =
         transactions.bulkWriter(expected, label, attribution, progress::add);
     progress.start();
-    LoadResult result;
-    try (progress) {
-      BulkLoad load =
-          new BulkLoad(bulkheads, request.budget(), request.caller(), clock, progress, chunks);
-      result = run(load, lines, expected);
-    }
-    StoreException failure = progress.failure();
-    switch (failure == null ? result : new LoadResult.Failed(failure, null)) {
-      case LoadResult.Done done -> progress.writeDone(done.report());
-      case LoadResult.Failed failed -> progress.writeProblem(problem(request, failed));
+    try {
+      AdaptiveBatchReport report;
+      try (progress) {
+        report =
+            run(
+                new BulkLoad(
+                    bulkheads, request.budget(), request.caller(), clock, progress, chunks),
+                lines,
+                expected);
+      }
+      progress.writeDone(report);
+    } catch (StoreException e) {
+      StoreException problem = Objects.requireNonNullElse(progress.failure(), e);
+      request.call().setErrorCode(problem.code());
+      progress.writeProblem(ProblemWriter.body(request.call(), problem));
     }
   }
 
@@ -214,78 +188,44 @@ final class BulkController {
     String type = Objects.toString(request.getContentType(), "").toLowerCase(Locale.ROOT);
     return type.startsWith(BinaryReader.MEDIA_TYPE)
         ? new BinaryReader(body, length, transactions.limits())
-        : new LineReader(body, length, limits.requestBytes(), reader, request.budget());
+        : new LineReader(
+            body, length, limits.requestBytes(), json.readerFor(BulkLine.class), request.budget());
   }
 
-  /** How the reading of a body ended. */
-  private sealed interface LoadResult {
-    /** Everything is committed. */
-    record Done(AdaptiveBatchReport report) implements LoadResult {}
-
-    /**
-     * The load ended early.
-     *
-     * @param problem the reason
-     * @param line the number of the invalid line, or null
-     */
-    record Failed(StoreException problem, @Nullable Long line) implements LoadResult {}
-  }
-
-  private static LoadResult run(BulkLoad load, OperationReader lines, long expected) {
+  /** Commits all lines, or throws the problem that has ended the load early. */
+  private static AdaptiveBatchReport run(BulkLoad load, OperationReader lines, long expected) {
+    AdaptiveBatchReport report;
     try {
-      AdaptiveBatchReport report = load.run(lines);
-      return report.entries() < expected
-          ? new LoadResult.Failed(truncated(report.entries(), expected), null)
-          : new LoadResult.Done(report);
+      report = load.run(lines);
     } catch (StoreException e) {
       // The pending chunk is dropped; the response waits for the one that is being committed.
       boolean isBadLine =
           HttpStatuses.of(e.code()).is4xxClientError()
               && !DecompressingInputStream.isCodingError(e);
-      return isBadLine
-          ? new LoadResult.Failed(lines.locate(e), lines.number)
-          : new LoadResult.Failed(e, null);
+      throw isBadLine ? lines.locate(e) : e;
     } catch (IOException e) {
-      return stopped(load, e);
+      // If the client is merely silent, its complete lines are committed. If the body was cut off,
+      // its last line may be incomplete.
+      boolean isSilent = isTimeout(e);
+      if (isSilent) {
+        var _ = load.finish();
+      }
+      throw StoreErrors.loadStopped(isSilent);
     } finally {
       load.abort();
     }
-  }
-
-  private static StoreException truncated(long operations, long expected) {
-    return StoreErrors.malformed(
-        "expected",
-        "The body ended after "
-            + operations
-            + " of "
-            + expected
-            + " operations, which are committed. Send the rest in a new load.");
-  }
-
-  /**
-   * Ends a load whose body stopped arriving. If the client is merely silent, its complete lines are
-   * committed. If the body was cut off, its last line may be incomplete.
-   */
-  private static LoadResult stopped(BulkLoad load, IOException e) {
-    boolean isSilent = isTimeout(e);
-    if (isSilent) {
-      try {
-        var _ = load.finish();
-      } catch (StoreException failure) {
-        return new LoadResult.Failed(failure, null);
-      }
+    if (report.entries() < expected) {
+      throw StoreErrors.malformed(
+          "expected",
+          "The body ended after %s of %s operations, which are committed. Send the rest in a new load."
+              .formatted(report.entries(), expected));
     }
-    return new LoadResult.Failed(StoreErrors.loadStopped(isSilent), null);
+    return report;
   }
 
   private static boolean isTimeout(@Nullable Throwable failure) {
     return failure != null
         && (failure instanceof SocketTimeoutException || isTimeout(failure.getCause()));
-  }
-
-  private static ProblemJson problem(ApiRequest request, LoadResult.Failed failed) {
-    request.call().setErrorCode(failed.problem().code());
-    return ProblemWriter.body(request.call(), failed.problem(), failed.line());
   }
 
   private void reserveBody(ApiRequest request) {

@@ -13,8 +13,8 @@ import io.varve.web.problem.ProblemJson;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /** The response to a bulk load, which is written while the load goes on. */
@@ -45,15 +45,15 @@ final class BulkResponse implements AutoCloseable {
   private static final double RSD_STEPS = 10_000;
 
   private final NdjsonOutput out;
-  private final Thread thread = Thread.ofVirtual().name("varve-bulk-response").unstarted(this::run);
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
 
-  @GuardedBy("lock")
+  /** Has a permit for each waiting chunk, and one more once no further chunk will come. */
+  private final Semaphore available = new Semaphore(0);
+
+  @GuardedBy("this")
   private final Deque<AdaptiveBatchChunk> waiting = new ArrayDeque<>();
 
-  @GuardedBy("lock")
-  private boolean ended;
+  /** Completes when the thread has ended. */
+  private CompletableFuture<?> written = CompletableFuture.completedFuture(true);
 
   /** The committed totals. Written only by this object's thread; read after {@link #close}. */
   private long operations;
@@ -90,22 +90,20 @@ final class BulkResponse implements AutoCloseable {
   /** Sends the headers of the response and starts its thread. */
   void start() throws IOException {
     flushProgress();
-    thread.start();
+    written =
+        CompletableFuture.runAsync(
+            this::run, Thread.ofVirtual().name("varve-bulk-response")::start);
   }
 
   /** Adds a chunk whose commit is in progress. All earlier chunks are already committed. */
-  void add(AdaptiveBatchChunk chunk) {
-    lock.lock();
-    try {
-      if (waiting.size() >= MAX_WAITING) {
-        AdaptiveBatchChunk last = waiting.removeLast();
-        waiting.addLast(merge(waiting.removeLast(), last));
-      }
-      waiting.addLast(chunk);
-      changed.signal();
-    } finally {
-      lock.unlock();
+  synchronized void add(AdaptiveBatchChunk chunk) {
+    if (waiting.size() >= MAX_WAITING) {
+      AdaptiveBatchChunk last = waiting.removeLast();
+      waiting.addLast(merge(waiting.removeLast(), last));
+    } else {
+      available.release();
     }
+    waiting.addLast(chunk);
   }
 
   private static AdaptiveBatchChunk merge(AdaptiveBatchChunk first, AdaptiveBatchChunk second) {
@@ -141,14 +139,9 @@ final class BulkResponse implements AutoCloseable {
 
   /** Returns the next chunk, or null if no more chunks will come. */
   private @Nullable AdaptiveBatchChunk take() {
-    lock.lock();
-    try {
-      while (waiting.isEmpty() && !ended) {
-        changed.awaitUninterruptibly();
-      }
+    available.acquireUninterruptibly();
+    synchronized (this) {
       return waiting.pollFirst();
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -200,25 +193,9 @@ final class BulkResponse implements AutoCloseable {
    */
   @Override
   public void close() {
-    lock.lock();
-    try {
-      ended = true;
-      changed.signal();
-    } finally {
-      lock.unlock();
-    }
-    boolean interrupted = false;
-    while (true) {
-      try {
-        thread.join();
-        break;
-      } catch (InterruptedException _) {
-        interrupted = true; // the response must not be reused while the thread has it
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    available.release();
+    // Ignores an interrupt, because the response must not be reused while the thread has it.
+    var _ = written.join();
   }
 
   /** Returns why a chunk was not committed, or null if all were. Call this after {@link #close}. */
@@ -226,8 +203,14 @@ final class BulkResponse implements AutoCloseable {
     return failure;
   }
 
-  /** Writes the last line of a load that is done. Call this after {@link #close}. */
+  /**
+   * Writes the last line of a load that is done, or throws the {@link #failure} of a chunk. Call
+   * this after {@link #close}.
+   */
   void writeDone(AdaptiveBatchReport report) throws IOException {
+    if (failure != null) {
+      throw failure;
+    }
     writeLast(
         new Done(
             true,

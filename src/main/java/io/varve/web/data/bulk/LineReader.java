@@ -1,14 +1,21 @@
 package io.varve.web.data.bulk;
 
 import io.varve.model.LimitErrors;
+import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.txn.ops.Operation;
+import io.varve.web.json.BudgetedJsonReader;
+import io.varve.web.json.JsonErrorTranslator;
 import io.varve.web.limits.ByteBudget;
+import io.varve.web.limits.WorkPools;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.InstantSource;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.databind.ObjectReader;
 
 /** Reads a body of NDJSON, whose lines end in LF or CR LF; the last line may end in neither. */
@@ -39,7 +46,7 @@ final class LineReader extends OperationReader {
     start = next;
     int from = start;
     while (true) {
-      int newline = find((byte) '\n', from);
+      int newline = findNewline(from);
       if (newline >= 0) {
         take(newline, newline + 1);
         return true;
@@ -57,12 +64,45 @@ final class LineReader extends OperationReader {
 
   @Override
   boolean hasNext() {
-    return find((byte) '\n', next) >= 0;
+    return findNewline(next) >= 0;
   }
 
   @Override
   Operation.@Nullable KeyWrite operation(InstantSource clock) throws IOException {
-    return isBlank() ? null : BulkLine.read(this, json, share).toOperation(clock);
+    if (isBlank()) {
+      return null;
+    }
+    try {
+      if (parse() instanceof BulkLine line) {
+        return line.toOperation(clock);
+      }
+      throw StoreErrors.malformed("body", "This must be an object.");
+    } catch (JacksonException e) {
+      throw hasSecondValue()
+          ? StoreErrors.malformed(
+              "body",
+              "There is more than one JSON value on this line. Write one per line. With curl, use"
+                  + " --data-binary, since -d removes the line ends of a file.")
+          : JsonErrorTranslator.ofLine(e);
+    }
+  }
+
+  /** Parses the current line as {@link BudgetedJsonReader#parse} does. */
+  @Nullable Object parse() throws IOException {
+    return length <= WorkPools.LARGE_BYTES
+        ? json.<@Nullable Object>readValue(buffer, start, length)
+        : BudgetedJsonReader.parse(
+            json, new ByteArrayInputStream(buffer, start, length), null, share, maxBytes);
+  }
+
+  private boolean hasSecondValue() {
+    try (JsonParser parser = json.createParser(buffer, start, length)) {
+      parser.nextToken();
+      parser.skipChildren();
+      return parser.nextToken() != null;
+    } catch (JacksonException _) {
+      return false;
+    }
   }
 
   private boolean takeLast() {
@@ -90,17 +130,13 @@ final class LineReader extends OperationReader {
     return LimitErrors.tooLarge(ErrorCode.REQUEST_TOO_LARGE, "The line", "bytes", maxBytes, bytes);
   }
 
-  private int find(byte wanted, int from) {
+  private int findNewline(int from) {
     for (int i = from; i < end; i++) {
-      if (buffer[i] == wanted) {
+      if (buffer[i] == '\n') {
         return i;
       }
     }
     return -1;
-  }
-
-  int maxBytes() {
-    return maxBytes;
   }
 
   /** Whether there is nothing but white space in the line. */
@@ -112,12 +148,4 @@ final class LineReader extends OperationReader {
     }
     return true;
   }
-
-  /** Returns the current line, without a copy. It is valid until the next call of {@link #next}. */
-  Line line() {
-    return new Line(buffer, start, length);
-  }
-
-  @SuppressWarnings("ArrayRecordComponent") // a view that is never compared
-  record Line(byte[] bytes, int offset, int length) {}
 }

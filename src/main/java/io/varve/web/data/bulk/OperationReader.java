@@ -1,5 +1,6 @@
 package io.varve.web.data.bulk;
 
+import io.varve.model.StoreErrors;
 import io.varve.model.api.StoreException;
 import io.varve.txn.ops.Operation;
 import java.io.EOFException;
@@ -7,6 +8,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,9 +58,11 @@ abstract sealed class OperationReader permits LineReader, BinaryReader {
   /** Decodes the current frame. Returns null for a frame without an operation. */
   abstract Operation.@Nullable KeyWrite operation(InstantSource clock) throws IOException;
 
-  /** Returns {@code problem} with any position of the current frame besides its number. */
+  /** Returns {@code problem} with the position of the current frame. */
   StoreException locate(StoreException problem) {
-    return problem;
+    Map<String, Object> context = new LinkedHashMap<>(problem.context());
+    context.put("line", number);
+    return StoreErrors.error(problem.code(), problem.detail(), context);
   }
 
   /** Waits for the first bytes of the body. A client that waits for 100 Continue gets it then. */

@@ -5,7 +5,6 @@ import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.KeyRanges;
 import io.varve.model.StoreErrors;
 import io.varve.model.Value;
@@ -16,18 +15,19 @@ import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
-import io.varve.web.auth.Requires;
+import io.varve.web.auth.DataApi;
 import io.varve.web.http.GetJson;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
 import io.varve.web.json.BoundsJson;
-import io.varve.web.json.OffloadableResponse;
+import io.varve.web.json.JsonResponder;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.Doc;
+import io.varve.web.request.ApiCall;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
 import jakarta.servlet.http.HttpServletResponse;
@@ -38,13 +38,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.RestController;
 
 /** Compares two states of a range, page by page or as one stream. */
-@RestController
+@DataApi("Ranges and history")
 @ServedBy(ServedBy.Node.ANY_CURRENT)
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(name = "Ranges and history")
 record DiffController(
     MvccTransactionManager transactions,
     WebLimits limits,
@@ -52,7 +49,8 @@ record DiffController(
     WorkPools pools,
     RevisionHeaders headers,
     PageTokenCodec tokens,
-    EntryStreamWriter stream) {
+    EntryStreamWriter stream,
+    JsonResponder responses) {
   private static final String PATH = "/v1/diff";
   private static final String LIMIT = "limit";
 
@@ -115,19 +113,23 @@ record DiffController(
                     }))
       })
   @GetJson(PATH)
-  DiffResponse page(ApiRequest request, HttpServletResponse response) {
-    DiffRequest asked = parse(request);
+  void page(ApiCall call) throws IOException {
+    DiffRequest asked = parse(call);
     int otherwise = asked.limit() == 0 ? limits.pageEntriesDefault() : asked.limit();
     int most = limits.pageEntries();
-    int limit = request.query().count(LIMIT, Math.min(otherwise, most), most);
-    Function<SnapshotDiff, DiffResponse> read = diff -> page(request, asked, diff, limit);
-    return bulkheads.scan(() -> pools.work(() -> compare(asked, response, read)));
+    int limit = call.query().count(LIMIT, Math.min(otherwise, most), most);
+    Function<SnapshotDiff, DiffResponse> read = diff -> page(call, asked, diff, limit);
+    DiffResponse page = bulkheads.scan(() -> pools.work(() -> compare(asked, call, read)));
+    responses.send(call, page, page.differences().size());
   }
 
-  private DiffResponse page(ApiRequest request, DiffRequest asked, SnapshotDiff diff, int limit) {
-    request.budget().add(limits.pageBytes());
-    DiffPage page = asked.page(diff, asked.remaining(), limit, limits.pageBytes());
-    request.budget().resize(page.heapBytes());
+  private DiffResponse page(ApiCall call, DiffRequest asked, SnapshotDiff diff, int limit) {
+    call.budget().add(limits.pageBytes());
+    DiffPage page =
+        asked.skipsMissing()
+            ? diff.retainedPage(asked.remaining(), limit, limits.pageBytes())
+            : diff.page(asked.remaining(), limit, limits.pageBytes());
+    call.budget().resize(page.heapBytes());
     String next = null;
     if (page.rest() != null) {
       transactions.keepForNextPage(diff.from());
@@ -143,7 +145,7 @@ record DiffController(
               !asked.withValues(),
               limit,
               Value.NEVER);
-      next = tokens.encode(token, request.caller().principal().id());
+      next = tokens.encode(token, call.caller().principal().id());
     }
     return new DiffResponse(
         diff.from().value(),
@@ -156,7 +158,7 @@ record DiffController(
   /** Streams the differences. Both revisions are held for as long as the client reads. */
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_NDJSON_VALUE)
   void stream(ApiRequest request, HttpServletResponse response) throws IOException {
-    DiffRequest asked = parse(request);
+    DiffRequest asked = parse(request.call());
     QueryParameters query = request.query();
     if (asked.skipsMissing()) {
       throw StoreErrors.malformed(
@@ -176,24 +178,24 @@ record DiffController(
           return true;
         };
     try {
-      bulkheads.stream(() -> compare(asked, response, send));
+      bulkheads.stream(() -> compare(asked, request.call(), send));
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
   }
 
   /** Parses and authorizes a request, even with a page token, because grants may change. */
-  private DiffRequest parse(ApiRequest request) {
-    QueryParameters query = request.query();
+  private DiffRequest parse(ApiCall call) {
+    QueryParameters query = call.query();
     String token = query.text("pageToken");
     DiffRequest asked =
         token == null
             ? DiffRequest.first(query)
             : DiffRequest.next(
                 query,
-                tokens.decode(token, request.caller().principal().id()),
+                tokens.decode(token, call.caller().principal().id()),
                 transactions.storeId());
-    request.caller().require(Action.READ, asked.whole());
+    call.caller().require(Action.READ, asked.whole());
     if (token != null) {
       requireSameState(query.state(DiffRequest.FROM), asked.from());
       requireSameState(query.state(DiffRequest.TO), asked.to());
@@ -212,13 +214,12 @@ record DiffController(
     }
   }
 
-  private <T> T compare(
-      DiffRequest asked, HttpServletResponse response, Function<SnapshotDiff, T> work) {
+  private <T> T compare(DiffRequest asked, ApiCall call, Function<SnapshotDiff, T> work) {
     return transactions.diff(
         asked.from(),
         asked.to(),
         diff -> {
-          headers.set(response::setHeader, diff.to());
+          headers.set(call, diff.to());
           return work.apply(diff);
         });
   }
@@ -232,11 +233,5 @@ record DiffController(
       @Doc(
               "The first 100 ranges, from this page on, that `skipMissing` leaves out; omitted if"
                   + " there are none.")
-          @Nullable List<BoundsJson> skipped)
-      implements OffloadableResponse {
-    @Override
-    public int itemCount() {
-      return differences.size();
-    }
-  }
+          @Nullable List<BoundsJson> skipped) {}
 }

@@ -4,8 +4,6 @@ import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
-import io.varve.model.history.DiffPage;
-import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.txn.ReadPoint;
 import io.varve.web.http.QueryParameters;
 
@@ -69,11 +67,5 @@ record DiffRequest(
         query.has(VALUES) ? query.flag(VALUES) : !token.keysOnly(),
         token.limit(),
         token.skipsMissing() || query.flag(SKIP_MISSING));
-  }
-
-  DiffPage page(SnapshotDiff diff, KeyRange rest, int maxKeys, long maxBytes) {
-    return skipsMissing
-        ? diff.retainedPage(rest, maxKeys, maxBytes)
-        : diff.page(rest, maxKeys, maxBytes);
   }
 }

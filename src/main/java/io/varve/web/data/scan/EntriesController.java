@@ -5,7 +5,6 @@ import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
@@ -14,16 +13,25 @@ import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.ReadPoint;
 import io.varve.txn.ReadView;
-import io.varve.web.auth.Requires;
+import io.varve.txn.ops.OperationResult;
+import io.varve.txn.options.TransactionOptions;
+import io.varve.web.auth.DataApi;
+import io.varve.web.data.DeleteRangeJson;
 import io.varve.web.data.EntryJson;
+import io.varve.web.data.write.RevisionPlaceholder;
+import io.varve.web.data.write.SingleOperation;
+import io.varve.web.data.write.WriteExecutor;
+import io.varve.web.data.write.WriteResponse;
 import io.varve.web.http.GetJson;
 import io.varve.web.http.QueryParameters;
 import io.varve.web.http.RevisionHeaders;
+import io.varve.web.json.JsonResponder;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResult;
 import io.varve.web.openapi.Doc;
+import io.varve.web.openapi.Idempotent;
 import io.varve.web.request.ApiCall;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ServedBy;
@@ -31,21 +39,24 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
+import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.RestController;
+import tools.jackson.databind.annotation.JsonSerialize;
 
-/** Reads ranges of keys, page by page or as one stream, and counts their keys. */
-@RestController
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(name = "Ranges and history", description = "Ranges of keys, and the versions of a key.")
+/** Reads ranges of keys, page by page or as one stream, counts their keys, and deletes them. */
+@DataApi(value = "Ranges and history", description = "Ranges of keys, and the versions of a key.")
 record EntriesController(
     MvccTransactionManager transactions,
     Bulkheads bulkheads,
     WorkPools work,
     RevisionHeaders headers,
     EntryPageReader pages,
-    EntryStreamWriter stream) {
+    EntryStreamWriter stream,
+    JsonResponder responses,
+    TransactionOptions options,
+    WriteExecutor writes) {
   private static final String PATH = "/v1/entries";
 
   /** The number of keys that one task of a pool counts. Other scans run between the tasks. */
@@ -89,37 +100,31 @@ record EntriesController(
       })
   @ServedBy(ServedBy.Node.ANY_CURRENT)
   @GetJson(PATH)
-  EntryPageReader.EntriesResponse page(ApiCall call) {
-    QueryParameters query = call.query();
-    int limit = pages.limit(call, query);
-    Revision since = pages.changedSince(call, query);
+  void page(ApiCall call) throws IOException {
+    int limit = pages.limit(call);
+    Revision since = pages.changedSince(call);
     String scope = since == null ? PageToken.NO_TRANSACTION : PageToken.changesSince(since);
-    ScanRequest scan = pages.scan(call, query, scope);
+    ScanRequest scan = pages.scan(call, scope);
     Function<ReadView, EntryPageReader.EntriesResponse> read =
         view -> {
-          requireState(call, query, scan.whole(), view);
-          return renewLease(
-              since == null
-                  ? pages.page(call, view, scan, limit, scope)
-                  : pages.changes(call, view, scan, since, limit, scope));
+          requireState(call, scan.whole(), view);
+          EntryPageReader.EntriesResponse page = pages.page(call, view, scan, limit, scope, since);
+          if (page.nextPageToken() != null) {
+            transactions.keepForNextPage(view.readRevision());
+          }
+          return page;
         };
-    return bulkheads.scan(() -> work.work(() -> pages.read(scan, read)));
-  }
-
-  /** Extends the time for which a page's revision stays readable, if another page may follow. */
-  private EntryPageReader.EntriesResponse renewLease(EntryPageReader.EntriesResponse page) {
-    if (page.nextPageToken() != null) {
-      transactions.keepForNextPage(new Revision(page.revision()));
-    }
-    return page;
+    EntryPageReader.EntriesResponse page =
+        bulkheads.scan(() -> work.work(() -> pages.read(scan, read)));
+    responses.send(call, page, page.entries().size());
   }
 
   /** Sets the revision header of the response, and checks the query's demands on the state. */
-  private void requireState(ApiCall call, QueryParameters query, KeyRange range, ReadView view) {
+  private void requireState(ApiCall call, KeyRange range, ReadView view) {
     Revision read = view.readRevision();
     headers.set(call, read);
-    query.requireAtLeast(read);
-    if (query.flag("whole")) {
+    call.query().requireAtLeast(read);
+    if (call.query().flag("whole")) {
       transactions.mirrors().requireWhole(range, read);
     }
   }
@@ -129,7 +134,7 @@ record EntriesController(
   @GetMapping(path = PATH, produces = MediaType.APPLICATION_NDJSON_VALUE)
   void stream(ApiRequest request, HttpServletResponse response) throws IOException {
     QueryParameters query = request.query();
-    if (pages.changedSince(request.call(), query) != null) {
+    if (pages.changedSince(request.call()) != null) {
       throw StoreErrors.malformed(
           EntryPageReader.CHANGED_SINCE,
           "Changes are read in pages. Send Accept: application/json.");
@@ -138,14 +143,14 @@ record EntriesController(
         query.has("limit")
             ? query.count("limit", Integer.MAX_VALUE, Integer.MAX_VALUE)
             : Long.MAX_VALUE;
-    ScanRequest scan = pages.scan(request.call(), query, PageToken.NO_TRANSACTION);
+    ScanRequest scan = pages.scan(request.call(), PageToken.NO_TRANSACTION);
     try {
       bulkheads.stream(
           () ->
               pages.read(
                   scan,
                   view -> {
-                    requireState(request.call(), query, scan.whole(), view);
+                    requireState(request.call(), scan.whole(), view);
                     stream.write(view, scan, limit, request, response);
                     return true;
                   }));
@@ -162,15 +167,15 @@ record EntriesController(
   @ApiResult("The number of keys.")
   @ServedBy(value = ServedBy.Node.ANY_CURRENT, forwarding = ServedBy.Forwarding.LONG)
   @GetJson("/v1/count")
-  CountResponse countKeys(ApiRequest request) {
-    QueryParameters query = request.query();
+  CountResponse countKeys(ApiCall call) {
+    QueryParameters query = call.query();
     KeyRange range = query.range();
     ReadPoint point = query.readPoint(range);
 
-    request.caller().require(Action.READ, range);
+    call.caller().require(Action.READ, range);
     Function<ReadView, CountResponse> read =
         view -> {
-          requireState(request.call(), query, range, view);
+          requireState(call, range, view);
           return new CountResponse(view.readRevision().value(), count(view, range));
         };
     return bulkheads.scan(() -> transactions.read(point, read));
@@ -191,4 +196,44 @@ record EntriesController(
   record CountResponse(
       @Doc("The revision that was read.") long revision,
       @Doc("The number of keys.") @Doc.Example("12") long keys) {}
+
+  @Operation(
+      summary = "Delete a range",
+      description =
+          "Deletes all keys of the range in one commit, whose cost does not depend"
+              + " on the number of keys. If the range is empty, no revision is created.")
+  @ApiParams.Range
+  @Parameter(
+      name = "all",
+      description = "`true` deletes every key. Use it in place of a range.",
+      schema = @Schema(type = "boolean", defaultValue = "false"))
+  @Parameter(
+      name = "countAll",
+      description =
+          "Counts all deleted keys, however many there are. This takes longer for a large range.",
+      schema = @Schema(type = "boolean", defaultValue = "false"))
+  @Idempotent
+  @ApiResult(value = "The range was deleted.", body = DeleteRangeResponse.class)
+  @DeleteMapping(path = PATH, produces = MediaType.APPLICATION_JSON_VALUE)
+  void deleteEntries(ApiCall call) throws IOException {
+    var delete = DeleteRangeJson.toOperation(call.query());
+    writes.run(call, SingleOperation.command(call, options, delete, DeleteRangeResponse::of));
+  }
+
+  @Schema(description = "The result of a range delete.")
+  record DeleteRangeResponse(
+      @Doc("The revision of the commit, or the revision that was read if the range was empty.")
+          @JsonSerialize(using = RevisionPlaceholder.Writer.class)
+          long revision,
+      @JsonSerialize(using = RevisionPlaceholder.Writer.class) long durableRevision,
+      @Doc("The number of deleted keys that were counted. See `more`.") @Doc.Example("12")
+          long keys,
+      @Doc("True if more keys were deleted than counted; otherwise omitted.")
+          @Nullable Boolean more) {
+    static WriteResponse of(OperationResult result, long revision, long durable) {
+      var deleted = (OperationResult.RangeDeleted) result;
+      return WriteResponse.ok(
+          new DeleteRangeResponse(revision, durable, deleted.keys(), deleted.more() ? true : null));
+    }
+  }
 }

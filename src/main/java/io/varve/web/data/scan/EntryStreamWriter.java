@@ -22,11 +22,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Sends a range as one stream, one entry per line. */
 @Component
-public final class EntryStreamWriter {
+public record EntryStreamWriter(WorkPools pools, ObjectWriter writer) {
   /*
    * The range is read step by step, each a task of its own on the pool, so that streams take
    * turns. A step is over before its first byte goes to the client, so that a slow client holds
@@ -38,14 +37,6 @@ public final class EntryStreamWriter {
    */
   public static final int STEP_ENTRIES = 1_000;
   static final int STEP_BYTES = 1 << 20;
-
-  private final WorkPools pools;
-  private final ObjectWriter writer;
-
-  EntryStreamWriter(WorkPools pools, JsonMapper json) {
-    this.pools = pools;
-    this.writer = NdjsonOutput.writer(json);
-  }
 
   /**
    * Sends up to {@code limit} entries that {@code scan} selects in {@code view}, or only the
@@ -62,8 +53,7 @@ public final class EntryStreamWriter {
         (rest, count) -> {
           ScanPage page =
               view.scan(rest, new ScanOptions(count, STEP_BYTES, scan.reverse(), scan.keysOnly()));
-          List<EntryJson> lines =
-              page.entries().stream().map(e -> EntryJson.of(e, 0, scan.keysOnly())).toList();
+          List<EntryJson> lines = EntryJson.allOf(page.entries(), 0, scan.keysOnly());
           return new Items(lines, page.heapBytes(), page.rest());
         };
     write(entries, scan.remaining(), limit, request, response);
@@ -91,7 +81,7 @@ public final class EntryStreamWriter {
     ByteBudget.Share share = request.budget();
     share.add(STEP_BYTES);
     try {
-      NdjsonOutput out = NdjsonOutput.to(response, writer);
+      NdjsonOutput out = new NdjsonOutput(response, writer);
       if (request.getMethod().equals("HEAD")) {
         var _ = read(source, range, 1, share); // a pruned range gets the status of a GET
       } else {
@@ -99,7 +89,7 @@ public final class EntryStreamWriter {
           writeSteps(source, range, limit, out, share);
         } catch (StoreException e) {
           if (response.isCommitted()) {
-            out.line(new Failure(ProblemWriter.body(request.call(), e, /* line= */ null)));
+            out.line(new Failure(ProblemWriter.body(request.call(), e)));
             out.flush();
           }
           throw e;

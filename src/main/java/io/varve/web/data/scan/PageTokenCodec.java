@@ -89,8 +89,8 @@ public final class PageTokenCodec {
       StoreId storeId = StoreId.of(in.readLong());
       Revision revision = new Revision(in.readLong());
       String scope = in.readUTF();
-      KeyRange whole = readRange(in);
-      KeyRange rest = readRange(in);
+      KeyRange whole = new KeyRange(readKey(in), readKey(in));
+      KeyRange rest = new KeyRange(readKey(in), readKey(in));
       boolean keysOnly = in.readBoolean();
       int limit = in.readInt();
       long readTimeMs = in.readLong();
@@ -135,15 +135,8 @@ public final class PageTokenCodec {
     }
   }
 
-  private static KeyRange readRange(DataInputStream in) throws IOException {
-    return new KeyRange(readKey(in), readKey(in));
-  }
-
   private static @Nullable Key readKey(DataInputStream in) throws IOException {
     int length = in.readInt();
-    if (length == NO_KEY) {
-      return null;
-    }
-    return Key.wrap(in.readNBytes(length));
+    return length == NO_KEY ? null : Key.wrap(in.readNBytes(length));
   }
 }

@@ -7,7 +7,6 @@ import io.varve.model.StoreId;
 import io.varve.model.api.StoreException;
 import io.varve.txn.ReadPoint;
 import io.varve.web.http.QueryParameters;
-import io.varve.web.request.Caller;
 
 /**
  * A request to scan a range.
@@ -20,17 +19,8 @@ import io.varve.web.request.Caller;
  */
 public record ScanRequest(
     ReadPoint point, KeyRange whole, KeyRange remaining, boolean reverse, boolean keysOnly) {
-  /**
-   * Reads the scan that {@code query} asks for: a new one, or the next page of the scan that its
-   * page token names. The token must have been issued to {@code caller} and for {@code scope}.
-   */
-  static ScanRequest of(
-      QueryParameters query, PageTokenCodec tokens, StoreId storeId, String scope, Caller caller) {
-
-    String token = query.text("pageToken");
-    if (token != null) {
-      return next(query, tokens.decode(token, caller.principal().id()), storeId, scope);
-    }
+  /** Reads the request for the first page. */
+  static ScanRequest first(QueryParameters query) {
     KeyRange range = query.range();
     return new ScanRequest(
         query.readPoint(range), range, range, query.flag("reverse"), query.flag("keysOnly"));
@@ -51,8 +41,7 @@ public record ScanRequest(
    * Continues the scan of a page token. A client may repeat the parameters of its first request,
    * but change only {@code limit} and {@code keysOnly}.
    */
-  private static ScanRequest next(
-      QueryParameters query, PageToken token, StoreId storeId, String scope) {
+  static ScanRequest next(QueryParameters query, PageToken token, StoreId storeId, String scope) {
     if (!token.storeId().equals(storeId)) {
       throw StoreErrors.invalidPageToken(
           "This page token is from before a restore. Restart the scan without it.");

@@ -3,7 +3,6 @@ package io.varve.web.data.scan;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
 import io.varve.model.api.ErrorCode;
@@ -11,28 +10,30 @@ import io.varve.mvcc.usage.Usage;
 import io.varve.mvcc.usage.UsageSurvey;
 import io.varve.security.access.Action;
 import io.varve.store.MvccTransactionManager;
-import io.varve.web.auth.Requires;
+import io.varve.web.auth.DataApi;
 import io.varve.web.http.GetJson;
 import io.varve.web.json.Bytes;
-import io.varve.web.json.OffloadableResponse;
+import io.varve.web.json.JsonResponder;
 import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.openapi.ApiErrors;
 import io.varve.web.openapi.ApiParams;
 import io.varve.web.openapi.ApiResult;
 import io.varve.web.openapi.Doc;
-import io.varve.web.request.ApiRequest;
+import io.varve.web.request.ApiCall;
 import io.varve.web.request.ServedBy;
+import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.web.bind.annotation.RestController;
 
 /** Tells which folders take the space of the store. */
-@RestController
+@DataApi("Ranges and history")
 @ServedBy(ServedBy.Node.ANY_CURRENT)
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(name = "Ranges and history")
-record UsageController(MvccTransactionManager transactions, Bulkheads bulkheads, WorkPools pools) {
+record UsageController(
+    MvccTransactionManager transactions,
+    Bulkheads bulkheads,
+    WorkPools pools,
+    JsonResponder responses) {
   private static final int DEFAULT_LIMIT = 100;
 
   @Operation(
@@ -58,40 +59,34 @@ record UsageController(MvccTransactionManager transactions, Bulkheads bulkheads,
               defaultValue = "" + DEFAULT_LIMIT),
       example = "10")
   @ApiErrors(ErrorCode.KEY_TOO_LARGE)
-  @ApiResult("The total, and the largest items.")
+  @ApiResult(value = "The total, and the largest items.", body = UsageResponse.class)
   @GetJson("/v1/usage")
-  UsageResponse getUsage(ApiRequest request) {
-    Key prefix = request.query().key("prefix");
-    int limit = request.query().count("limit", DEFAULT_LIMIT, UsageSurvey.MAX_ITEMS);
-    request
-        .caller()
-        .requireSome(Action.READ, prefix == null ? KeyRange.ALL : KeyRange.prefix(prefix));
-    return bulkheads.scan(
-        () -> {
-          UsageSurvey survey =
-              transactions.usage(prefix, request.caller().principal().of(Action.READ));
-          for (boolean hasMore = pools.work(survey::step); hasMore; ) {
-            request.budget().resize(survey.heapBytes());
-            hasMore = pools.next(survey::step);
-          }
-          return new UsageResponse(
-              UsageJson.of(survey.total()),
-              survey.largest(limit).stream().map(ItemJson::of).toList(),
-              survey.hasMoreThan(limit) ? true : null);
-        });
+  void getUsage(ApiCall call) throws IOException {
+    Key prefix = call.query().key("prefix");
+    int limit = call.query().count("limit", DEFAULT_LIMIT, UsageSurvey.MAX_ITEMS);
+    call.caller().requireSome(Action.READ, prefix == null ? KeyRange.ALL : KeyRange.prefix(prefix));
+    UsageResponse body =
+        bulkheads.scan(
+            () -> {
+              UsageSurvey survey =
+                  transactions.usage(prefix, call.caller().principal().of(Action.READ));
+              for (boolean hasMore = pools.work(survey::step); hasMore; ) {
+                call.budget().resize(survey.heapBytes());
+                hasMore = pools.next(survey::step);
+              }
+              return new UsageResponse(
+                  UsageJson.of(survey.total()),
+                  survey.largest(limit).stream().map(ItemJson::of).toList(),
+                  survey.hasMoreThan(limit) ? true : null);
+            });
+    responses.send(call, body, body.items().size());
   }
 
   @Schema(description = "The contents of a folder.")
   record UsageResponse(
       @Doc("The sum of all items, listed or not.") UsageJson total,
       @Doc("The largest items, the largest first.") List<ItemJson> items,
-      @Doc("True if there are further items; otherwise omitted.") @Nullable Boolean more)
-      implements OffloadableResponse {
-    @Override
-    public int itemCount() {
-      return items.size();
-    }
-  }
+      @Doc("True if there are further items; otherwise omitted.") @Nullable Boolean more) {}
 
   @Schema(name = "UsageItem", description = "A folder, or a single key or queue.")
   record ItemJson(

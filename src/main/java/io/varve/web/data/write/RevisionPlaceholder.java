@@ -45,19 +45,15 @@ public final class RevisionPlaceholder {
   static byte[] fill(byte[] template, long revision, List<Key> keys) {
     var filled = new ByteArrayOutputStream(template.length);
     try {
-      filling(filled, revision, keys).write(template);
+      new FillingStream(filled, revision, keys).write(template);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return filled.toByteArray();
   }
 
-  /** Returns a stream that fills in placeholders like {@link #fill}, for any response length. */
-  static OutputStream filling(OutputStream out, long revision, List<Key> keys) {
-    return new FillingStream(out, revision, keys);
-  }
-
-  private static final class FillingStream extends FilterOutputStream {
+  /** Fills in placeholders like {@link #fill}, for any response length. */
+  static final class FillingStream extends FilterOutputStream {
     private final long revision;
     private final List<Key> keys;
 

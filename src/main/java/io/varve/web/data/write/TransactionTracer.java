@@ -20,10 +20,9 @@ final class TransactionTracer {
   }
 
   <T> Executed<T> observe(Supplier<Executed<T>> transaction) {
-    return observations.isNoop() ? transaction.get() : observed(transaction);
-  }
-
-  private <T> Executed<T> observed(Supplier<Executed<T>> transaction) {
+    if (observations.isNoop()) {
+      return transaction.get();
+    }
     var context = new TransactionObservationContext();
     Observation observation = Observation.start("transaction", () -> context, observations);
     try (Observation.Scope _ = observation.openScope()) {

@@ -2,14 +2,13 @@ package io.varve.web.data.write;
 
 import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
+import io.varve.model.Revision;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.model.history.Attribution;
 import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
 import io.varve.mvcc.idempotency.IdempotencyErrors;
-import io.varve.mvcc.idempotency.IdempotencyQuota;
 import io.varve.security.access.Action;
-import io.varve.security.access.Principal;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.Executed;
 import io.varve.txn.IdempotentRequests;
@@ -17,11 +16,16 @@ import io.varve.txn.Pending;
 import io.varve.txn.Requester;
 import io.varve.txn.WriteView;
 import io.varve.txn.options.TransactionOptions;
+import io.varve.web.data.write.ResponseRecorder.Request;
+import io.varve.web.http.EntityTags;
+import io.varve.web.http.RevisionHeaders;
 import io.varve.web.idempotency.CallId;
 import io.varve.web.idempotency.IdempotencyKey;
 import io.varve.web.idempotency.RequestFingerprint;
+import io.varve.web.json.BudgetedJsonWriter;
 import io.varve.web.limits.Bulkhead;
 import io.varve.web.limits.Bulkheads;
+import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WebLimits;
 import io.varve.web.limits.WorkPools;
 import io.varve.web.request.ApiCall;
@@ -34,14 +38,25 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
+import tools.jackson.databind.ObjectWriter;
 
 /**
  * Runs writes and sends their responses. A write with an idempotency key or a {@link CallId} runs
  * once, however often it is sent. Thread-safe.
  */
 @Component
-public final class WriteExecutor {
+public record WriteExecutor(
+    MvccTransactionManager transactions,
+    WebLimits limits,
+    Bulkheads bulkheads,
+    WorkPools pools,
+    TransactionTracer spans,
+    RevisionHeaders headers,
+    ObjectWriter writer,
+    InstantSource clock) {
   private static final Logger log = LoggerFactory.getLogger(WriteExecutor.class);
 
   private static final Set<ErrorCode> REFUSALS_BY_STATE =
@@ -50,31 +65,6 @@ public final class WriteExecutor {
           ErrorCode.NOT_A_NUMBER,
           ErrorCode.NUMBER_OUT_OF_RANGE,
           ErrorCode.TRANSACTION_CONFLICT);
-
-  private final MvccTransactionManager transactions;
-  private final WebLimits limits;
-  private final Bulkheads bulkheads;
-  private final WorkPools pools;
-  private final TransactionTracer spans;
-  private final WriteResponder responder;
-  private final InstantSource clock;
-
-  WriteExecutor(
-      MvccTransactionManager transactions,
-      WebLimits limits,
-      Bulkheads bulkheads,
-      WorkPools pools,
-      TransactionTracer spans,
-      WriteResponder responder,
-      InstantSource clock) {
-    this.transactions = transactions;
-    this.limits = limits;
-    this.bulkheads = bulkheads;
-    this.pools = pools;
-    this.spans = spans;
-    this.responder = responder;
-    this.clock = clock;
-  }
 
   /**
    * Runs {@code command}, unless it ran before, and responds. The request's body must have been
@@ -105,7 +95,7 @@ public final class WriteExecutor {
     }
 
     void run() throws IOException {
-      RecordedRequest recorded = RecordedRequest.of(call, limits.idempotencyTtl(), clock);
+      Request recorded = Request.of(call, limits.idempotencyTtl(), clock);
       if (recorded == null) {
         respondTo(commit());
         return;
@@ -121,8 +111,8 @@ public final class WriteExecutor {
         }
       } finally {
         if (commit == null) {
-          claim.close();
-        } // the response may take as long as the client does
+          claim.close(); // the response may take as long as the client does
+        }
       }
       if (earlier != null) {
         replay(recorded, earlier);
@@ -170,19 +160,12 @@ public final class WriteExecutor {
 
     /** Commits a write that has not run yet. {@code latest} is the record of its slot, or null. */
     private Pending<Executed<T>> commitOnce(
-        RecordedRequest recorded, @Nullable CommittedIdempotencyRecord latest) {
-      Principal caller = call.caller().principal();
-      if (!caller.allowsSome(Action.WRITE)) {
-        return commit(); // a call that cannot write is safe to repeat, and its record would be a
-        // commit
+        Request recorded, @Nullable CommittedIdempotencyRecord latest) {
+      if (!call.caller().principal().allowsSome(Action.WRITE)) {
+        // A call that cannot write is safe to repeat, and its record would be a commit.
+        return commit();
       }
-      IdempotencyQuota quota = requests.quota();
-      boolean isCommit = command instanceof WriteCommand.OfOpenTransaction;
-      RecordAdmission admission =
-          recorded.callId() == null
-              ? RecordAdmission.ofKey(quota, caller.id(), isCommit)
-              : RecordAdmission.ofSlot(quota, caller.id(), latest, isCommit);
-      var responses = new ResponseRecorder<>(transactions, command, responder, recorded, admission);
+      var responses = new ResponseRecorder<>(transactions, writer, command, recorded, latest);
       recorder = responses;
       if (recorded.callId() != null) {
         return commitInSlot(responses);
@@ -191,8 +174,7 @@ public final class WriteExecutor {
           .then(
               pending -> {
                 Executed<T> done = pending.await();
-                if (responses.last() == null
-                    && !admission.isOverLimit()) { // done before, without this key
+                if (responses.lacksRecord()) {
                   recordEarlierCommit(responses, done);
                 }
                 return done;
@@ -256,7 +238,7 @@ public final class WriteExecutor {
 
     private Function<WriteView, T> workOf(WriteCommand.InNewTransaction<T> write) {
       return view -> {
-        responder.setReadRevision(call, view.readRevision());
+        headers.set(call, view.readRevision()); // so that an error has it too
         return write.work().apply(view);
       };
     }
@@ -292,14 +274,13 @@ public final class WriteExecutor {
     private void respond(Executed<T> done) throws IOException {
       StoredResponse stored = recorder == null ? null : recorder.last();
       if (stored == null || stored.isGone()) { // not recorded, or too long to be stored
-        responder.send(call, command, done);
+        send(done);
       } else {
-        responder.sendStored(call, stored, done.revision().value(), done.generatedKeys());
+        sendStored(stored, done.revision().value(), done.generatedKeys());
       }
     }
 
-    private void replay(RecordedRequest recorded, CommittedIdempotencyRecord earlier)
-        throws IOException {
+    private void replay(Request recorded, CommittedIdempotencyRecord earlier) throws IOException {
       StoredResponse stored =
           StoredResponse.replay(earlier, recorded.fingerprint(), requests.table()::find);
       if (stored.isLarge()) {
@@ -307,7 +288,44 @@ public final class WriteExecutor {
       }
       call.setHeader(IdempotencyKey.REPLAYED, "true");
       List<Key> generated = requests.generatedKeys(earlier);
-      responder.sendStored(call, stored, stored.revision(earlier.revision()), generated);
+      sendStored(stored, stored.revision(earlier.revision()), generated);
+    }
+
+    /**
+     * Sends the response of the command. A large response is serialized on a pool. Its size is
+     * estimated from the request's heap share, which includes the data that was read.
+     */
+    private void send(Executed<T> done) throws IOException {
+      ByteBudget.Share share = call.budget();
+      WriteResponse result =
+          command.toResponse(
+              done.result(), done.revision().value(), transactions.durable().value());
+      BudgetedJsonWriter body =
+          share.bytes() > WorkPools.LARGE_BYTES
+              ? pools.next(() -> BudgetedJsonWriter.of(share, result.json(writer, done)))
+              : null;
+      setHeaders(result.status(), result.hasEtag(), done.revision());
+      if (body == null) {
+        result.json(writer, done).writeTo(call.respond(MediaType.APPLICATION_JSON_VALUE, -1));
+      } else {
+        body.sendAsBody(call, MediaType.APPLICATION_JSON_VALUE);
+      }
+    }
+
+    /** Sends a stored response, with its revision and its generated keys filled in. */
+    private void sendStored(StoredResponse stored, long revision, List<Key> generated)
+        throws IOException {
+      byte[] body = RevisionPlaceholder.fill(stored.template(), revision, generated);
+      setHeaders(stored.status(), stored.hasEtag(), new Revision(revision));
+      call.respond(MediaType.APPLICATION_JSON_VALUE, body.length).write(body);
+    }
+
+    private void setHeaders(int status, boolean tagged, Revision revision) {
+      call.setStatus(status);
+      headers.set(call, revision);
+      if (tagged) {
+        call.setHeader(HttpHeaders.ETAG, EntityTags.of(transactions.storeId(), revision));
+      }
     }
   }
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
+import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -28,13 +29,19 @@ final class BulkResponseTest {
   private static final ProblemJson PROBLEM =
       ProblemWriter.body(
           RestCall.of(new MockHttpServletRequest(), new MockHttpServletResponse()),
-          TransactionErrors.unknownOutcome(null),
-          7L);
+          TransactionErrors.unknownOutcome(null));
 
   private final MockHttpServletResponse response = new MockHttpServletResponse();
 
   private BulkResponse begin() throws IOException {
-    var progress = new BulkResponse(NdjsonOutput.to(response, NdjsonOutput.writer(JSON)));
+    var progress =
+        new BulkResponse(
+            new NdjsonOutput(
+                response,
+                JSON.writer()
+                    .withoutFeatures(
+                        StreamWriteFeature.AUTO_CLOSE_TARGET,
+                        StreamWriteFeature.FLUSH_PASSED_TO_STREAM)));
     progress.start();
     return progress;
   }

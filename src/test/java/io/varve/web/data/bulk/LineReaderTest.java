@@ -39,10 +39,7 @@ final class LineReaderTest {
   private static List<String> lines(LineReader reader) throws IOException {
     List<String> found = new ArrayList<>();
     while (reader.next(_ -> {})) {
-      String text =
-          reader.isBlank()
-              ? "blank"
-              : "" + BulkLine.parse(reader, JSON, new ByteBudget(1 << 20).open());
+      String text = reader.isBlank() ? "blank" : "" + reader.parse();
       found.add(reader.number + ":" + text);
     }
     return found;
@@ -150,7 +147,6 @@ final class LineReaderTest {
     byte[] body = {'"', (byte) 0xC3, '"', '\n'};
     LineReader reader = reader(new ByteArrayInputStream(body), -1, 10);
     assertThat(reader.next(_ -> {})).isTrue();
-    assertThatExceptionOfType(JacksonException.class)
-        .isThrownBy(() -> BulkLine.parse(reader, JSON, new ByteBudget(1 << 20).open()));
+    assertThatExceptionOfType(JacksonException.class).isThrownBy(reader::parse);
   }
 }
