@@ -15,9 +15,7 @@ import io.varve.web.request.ApiCall;
 import io.varve.web.request.ApiFilter;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
-import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -93,7 +91,7 @@ public final class AuditLog implements ApiFilter {
   /** Logs the request after the rest of the chain. */
   @Override
   public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
-      throws IOException, ServletException {
+      throws Exception {
     int status = HttpStatus.INTERNAL_SERVER_ERROR.value();
     try {
       chain.proceed(response);

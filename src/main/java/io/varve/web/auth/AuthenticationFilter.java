@@ -16,10 +16,7 @@ import io.varve.web.request.ApiCall;
 import io.varve.web.request.ApiFilter;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
-import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,21 +24,15 @@ import org.jspecify.annotations.Nullable;
  * Refuses unauthenticated requests before the service handles them: no body is read, no trace is
  * started, nothing of the store is touched. An admitted request has a {@link Caller}. Access to
  * paths outside of the API is decided here; the handlers of the API authorize for themselves.
+ *
+ * @param onCaller receives the caller id of each request, or null
  */
-public final class AuthenticationFilter implements ApiFilter {
-  private final AuthenticationMode authentication;
-  private final BiConsumer<ApiRequest, @Nullable String> onCaller;
-
-  /** Creates the filter. {@code onCaller} receives the caller id of each request, or null. */
-  public AuthenticationFilter(
-      AuthenticationMode authentication, BiConsumer<ApiRequest, @Nullable String> onCaller) {
-    this.onCaller = onCaller;
-    this.authentication = authentication;
-  }
-
+public record AuthenticationFilter(
+    AuthenticationMode authentication, BiConsumer<ApiRequest, @Nullable String> onCaller)
+    implements ApiFilter {
   @Override
   public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
-      throws IOException, ServletException {
+      throws Exception {
     if (request.area() != RawRequestPath.Area.API
         && HttpMethods.isRead(request)
         && request.call().hasBody()) {
@@ -60,8 +51,8 @@ public final class AuthenticationFilter implements ApiFilter {
       caller.requireAnyRight();
     }
     if (request.area() == RawRequestPath.Area.API) {
-      chain.proceed(
-          new AuthorizedResponse(response, caller)); // its handler must authorize the caller
+      // Its handler must authorize the caller.
+      chain.proceed(new AuthorizedResponse(response, caller));
 
       return;
     }
@@ -83,7 +74,9 @@ public final class AuthenticationFilter implements ApiFilter {
     }
     Caller caller = new Caller(identity);
     if (authentication.isNeeded() && request.getContentLengthLong() != 0) {
-      request.decorateBody(body -> whileRightsLast(body, caller));
+      // No byte that arrives after a revocation may reach a handler.
+      request.decorateBody(
+          body -> ArrayInputStream.metered(body, (_, _) -> caller.requireKeptRights()));
     }
     return caller;
   }
@@ -109,22 +102,5 @@ public final class AuthenticationFilter implements ApiFilter {
       throw AccessErrors.unauthenticated();
     }
     return identity;
-  }
-
-  /** Wraps a body, so that no byte that arrives after a revocation reaches a handler. */
-  private static InputStream whileRightsLast(InputStream body, Caller caller) {
-    return new ArrayInputStream() {
-      @Override
-      public int read(byte[] target, int offset, int length) throws IOException {
-        int count = body.read(target, offset, length);
-        caller.requireKeptRights();
-        return count;
-      }
-
-      @Override
-      public int available() throws IOException {
-        return body.available();
-      }
-    };
   }
 }

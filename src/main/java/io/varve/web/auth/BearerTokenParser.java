@@ -2,6 +2,7 @@ package io.varve.web.auth;
 
 import io.varve.web.request.ApiCall;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
@@ -32,35 +33,23 @@ final class BearerTokenParser {
     if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
       return null;
     }
-    String token = trimSpaces(header, SCHEME.length());
-    int end = 0;
-    while (end < token.length() && isTokenCharacter(token.charAt(end))) {
-      end++;
-    }
-    boolean isSome = end > 0;
-    while (end < token.length() && token.charAt(end) == '=') {
-      end++;
-    }
-    return isSome && end == token.length() ? token : null;
+    int begin = skip(header, SCHEME.length(), c -> c == ' ');
+    int padding = skip(header, begin, BearerTokenParser::isTokenCharacter);
+    int end = skip(header, padding, c -> c == '=');
+    boolean isValid = padding > begin && skip(header, end, c -> c == ' ') == header.length();
+    return isValid ? header.substring(begin, end) : null;
   }
 
-  /**
-   * Returns {@code text} from {@code start} on, without spaces at both ends. Other white space
-   * stays.
-   */
-  private static String trimSpaces(String text, int start) {
-    int begin = start;
-    int end = text.length();
-    while (begin < end && text.charAt(begin) == ' ') {
-      begin++;
+  /** Returns the index of the first character from {@code start} on that is not {@code skipped}. */
+  private static int skip(String text, int start, IntPredicate skipped) {
+    int at = start;
+    while (at < text.length() && skipped.test(text.charAt(at))) {
+      at++;
     }
-    while (end > begin && text.charAt(end - 1) == ' ') {
-      end--;
-    }
-    return text.substring(begin, end);
+    return at;
   }
 
-  private static boolean isTokenCharacter(char c) {
+  private static boolean isTokenCharacter(int c) {
     return (c >= 'a' && c <= 'z')
         || (c >= 'A' && c <= 'Z')
         || (c >= '0' && c <= '9')

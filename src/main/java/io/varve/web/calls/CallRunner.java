@@ -17,35 +17,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
 
 /** Does for a {@link MessageCall} what the filters do for a request. Thread-safe. */
 @Component
-public final class CallRunner {
+public record CallRunner(
+    @Nullable LeaderRoutingFilter leader,
+    CallPipeline pipeline,
+    RateLimitFilter rates,
+    ProblemWriter problems,
+    AuditLog audit,
+    WriteAdmission admission) {
   private static final Logger log = LoggerFactory.getLogger(CallRunner.class);
-
-  private final @Nullable LeaderRoutingFilter leader;
-  private final CallPipeline pipeline;
-  private final RateLimitFilter rates;
-  private final ProblemWriter problems;
-  private final AuditLog audit;
-  private final WriteAdmission admission;
-
-  CallRunner(
-      ObjectProvider<LeaderRoutingFilter> leader,
-      CallPipeline pipeline,
-      RateLimitFilter rates,
-      ProblemWriter problems,
-      AuditLog audit,
-      WriteAdmission admission) {
-    this.leader = leader.getIfAvailable();
-    this.pipeline = pipeline;
-    this.rates = rates;
-    this.problems = problems;
-    this.audit = audit;
-    this.admission = admission;
-  }
 
   /** Whether a call must first wait for other nodes. */
   public boolean needsOtherNodes(ApiCall call) {

@@ -16,7 +16,6 @@ import org.springframework.http.HttpStatus;
 
 /** A call that has arrived whole, and whose response is sent in messages. */
 public abstract class MessageCall extends ApiCall {
-
   private static final byte[] EMPTY = {};
 
   private final byte[] body;
@@ -91,11 +90,6 @@ public abstract class MessageCall extends ApiCall {
   @Override
   public final InputStream body() {
     return new ByteArrayInputStream(body);
-  }
-
-  @Override
-  public final byte[] bufferBody(BodyReader reader) throws IOException {
-    return reader.read(body());
   }
 
   @Override

@@ -4,7 +4,6 @@ import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import java.util.ArrayList;
-import java.util.Enumeration;
 import java.util.List;
 import java.util.Locale;
 
@@ -22,40 +21,27 @@ enum ContentCoding {
    */
   private static final int MAX_CODINGS = 3;
 
-  private static final String NONE = "identity";
-
   /**
    * The codings that {@code Content-Encoding} headers name, in the order in which they were
    * applied. Throws UNSUPPORTED_MEDIA_TYPE if a coding is unknown, or if there are too many
    * codings.
    */
-  static List<ContentCoding> parse(Enumeration<String> headers) {
+  static List<ContentCoding> parse(List<String> headers) {
     List<ContentCoding> codings = new ArrayList<>();
     int named = 0;
-    while (headers.hasMoreElements()) {
-      for (String part : headers.nextElement().split(",", -1)) {
-        String name = part.strip().toLowerCase(Locale.ROOT);
-        if (name.isEmpty()) {
-          continue;
-        }
-        named++;
-        if (named > MAX_CODINGS) {
-          throw unsupported();
-        }
-        if (!name.equals(NONE)) {
-          codings.add(of(name));
-        }
+    for (String part : String.join(",", headers).split(",", -1)) {
+      String name = part.strip().toLowerCase(Locale.ROOT);
+      if (!name.isEmpty() && ++named > MAX_CODINGS) {
+        throw unsupported();
+      }
+      switch (name) {
+        case "", "identity" -> {}
+        case "gzip", "x-gzip" -> codings.add(GZIP);
+        case "deflate" -> codings.add(DEFLATE);
+        default -> throw unsupported();
       }
     }
-    return List.copyOf(codings);
-  }
-
-  private static ContentCoding of(String name) {
-    return switch (name) {
-      case "gzip", "x-gzip" -> GZIP;
-      case "deflate" -> DEFLATE;
-      default -> throw unsupported();
-    };
+    return codings;
   }
 
   private static StoreException unsupported() {

@@ -2,6 +2,9 @@ package io.varve.web.compression;
 
 import io.varve.model.api.StoreException;
 import io.varve.web.http.DelegatingServletInputStream;
+import io.varve.web.http.RawRequestPath;
+import io.varve.web.request.ApiFilter;
+import io.varve.web.request.ApiRequest;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
@@ -21,25 +24,35 @@ import org.springframework.http.HttpHeaders;
  * A request whose compressed body is decoded as it is read, so its length is unknown. An unknown
  * coding is refused when the body is read. Used by one thread.
  */
-final class DecompressedRequest extends HttpServletRequestWrapper implements AutoCloseable {
+public final class DecompressedRequest extends HttpServletRequestWrapper implements AutoCloseable {
   private final HttpServletResponse response;
   private final Deque<InputStream> open = new ArrayDeque<>();
   private @Nullable ServletInputStream body;
 
-  DecompressedRequest(HttpServletRequest request, HttpServletResponse response) {
+  private DecompressedRequest(HttpServletRequest request, HttpServletResponse response) {
     super(request);
     this.response = response;
   }
 
-  @Override
-  public ServletInputStream getInputStream() throws IOException {
-    if (body == null) {
-      body = decoded();
+  /** A filter that decompresses the request bodies of the API. Tomcat compresses the responses. */
+  public static void filter(ApiRequest request, HttpServletResponse response, ApiFilter.Chain chain)
+      throws Exception {
+    if (request.area() != RawRequestPath.Area.API
+        || request.getHeader(HttpHeaders.CONTENT_ENCODING) == null) {
+      chain.proceed(response);
+      return;
     }
-    return body;
+    try (var decompressed = new DecompressedRequest(request.delegate(), response)) {
+      request.setRequest(decompressed);
+      chain.proceed(response);
+    }
   }
 
-  private ServletInputStream decoded() throws IOException {
+  @Override
+  public ServletInputStream getInputStream() throws IOException {
+    if (body != null) {
+      return body;
+    }
     List<ContentCoding> codings = codings();
     InputStream decoded = super.getInputStream();
     long contentLength = super.getContentLengthLong();
@@ -48,12 +61,13 @@ final class DecompressedRequest extends HttpServletRequestWrapper implements Aut
       open.add(decoded);
       contentLength = -1;
     }
-    return new DelegatingServletInputStream(decoded);
+    body = new DelegatingServletInputStream(decoded);
+    return body;
   }
 
   private List<ContentCoding> codings() {
     try {
-      return ContentCoding.parse(super.getHeaders(HttpHeaders.CONTENT_ENCODING));
+      return ContentCoding.parse(Collections.list(super.getHeaders(HttpHeaders.CONTENT_ENCODING)));
     } catch (StoreException e) {
       // Names the codings that are supported (RFC 9110, section 15.5.16).
       response.setHeader(HttpHeaders.ACCEPT_ENCODING, ContentCoding.KNOWN);

@@ -53,7 +53,10 @@ public final class DecompressingInputStream extends ArrayInputStream {
     source.bytesWithoutOutput = 0;
     int count;
     try {
-      count = decoder().read(target, offset, length);
+      if (decoder == null) {
+        decoder = coding == ContentCoding.GZIP ? new GzipDecoder() : openDeflate();
+      }
+      count = decoder.read(target, offset, length);
     } catch (EOFException _) {
       source.rethrowFailure();
       throw StoreErrors.malformed(FIELD, "The compressed body is truncated. Send all of it again.");
@@ -76,17 +79,6 @@ public final class DecompressingInputStream extends ArrayInputStream {
             ? source.bytes > gzip.endOfMember()
             : inflater != null && inflater.getRemaining() > 0;
     return hasReadAhead || source.read() >= 0;
-  }
-
-  private InflaterInputStream decoder() throws IOException {
-    if (decoder == null) {
-      decoder =
-          switch (coding) {
-            case GZIP -> new GzipDecoder();
-            case DEFLATE -> openDeflate();
-          };
-    }
-    return decoder;
   }
 
   /** Opens deflate data with or without the zlib header (RFC 1950), since clients send both. */

@@ -7,17 +7,14 @@ import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.ApplicationListener;
+import org.springframework.stereotype.Component;
 import org.springframework.web.util.UriComponentsBuilder;
 
 /** Logs the address of the console once the server listens. */
-final class ConsoleAddressLogger implements ApplicationListener<WebServerInitializedEvent> {
+@Component
+record ConsoleAddressLogger(ServerProperties server)
+    implements ApplicationListener<WebServerInitializedEvent> {
   private static final Logger log = LoggerFactory.getLogger(ConsoleAddressLogger.class);
-
-  private final ServerProperties server;
-
-  ConsoleAddressLogger(ServerProperties server) {
-    this.server = server;
-  }
 
   @Override
   public void onApplicationEvent(WebServerInitializedEvent event) {

@@ -3,8 +3,6 @@ package io.varve.web.console;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
-import org.springframework.boot.web.server.autoconfigure.ServerProperties;
-import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.io.Resource;
 import org.springframework.http.CacheControl;
@@ -20,11 +18,6 @@ import org.springframework.web.servlet.resource.LiteWebJarsResourceResolver;
 final class ConsoleResourceConfiguration implements WebMvcConfigurer {
   private static final String LIBRARIES =
       "/console/lib/{library:lit-html|uplot|diff|codemirror|js-yaml}/**";
-
-  @Bean
-  static ConsoleAddressLogger consoleAddressLogger(ServerProperties server) {
-    return new ConsoleAddressLogger(server);
-  }
 
   @Override
   public void addViewControllers(ViewControllerRegistry registry) {

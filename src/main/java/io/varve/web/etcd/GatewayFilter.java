@@ -12,7 +12,6 @@ import io.varve.web.request.ApiRequest;
 import io.varve.web.request.ClientDisconnectValve;
 import io.varve.web.tomcat.ChunkWriter;
 import io.varve.web.tomcat.OpenConnections;
-import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +36,7 @@ public final class GatewayFilter implements ApiFilter {
 
   @Override
   public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
-      throws IOException, ServletException {
+      throws Exception {
     if (request.area() != RawRequestPath.Area.OTHER
         || !request.getRequestURI().startsWith(request.getContextPath())
         || !JsonGateway.serves(RawRequestPath.of(request))) {

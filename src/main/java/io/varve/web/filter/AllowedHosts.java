@@ -19,6 +19,17 @@ public record AllowedHosts(BuiltIn builtIn, List<String> names) {
 
   private static final Pattern PORT = Pattern.compile("\\.?(?::[0-9]*)?$");
 
+  /** RFC 6761 reserves localhost and its subdomains for this; RFC 1122 reserves 127.0.0.0/8. */
+  private static final Pattern LOOPBACK =
+      Pattern.compile(
+          "(?:(?:[a-z0-9_-]+\\.)*localhost"
+              + "|127(?:\\.(?:25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3}"
+              + "|\\[::1])(?::[0-9]{0,5})?",
+          Pattern.CASE_INSENSITIVE);
+
+  /** The last host that matched. Most requests repeat it, and the pattern is slow. */
+  private static volatile String lastMatch = "localhost";
+
   /** The names that need no setting. */
   public enum BuiltIn {
     /** The names of this machine. */
@@ -35,7 +46,7 @@ public record AllowedHosts(BuiltIn builtIn, List<String> names) {
 
   /** Returns whether a {@code Host} header, with or without a port, has an allowed name. */
   boolean allows(String header) {
-    if (builtIn == BuiltIn.ALL || LoopbackHosts.isLoopback(header)) {
+    if (builtIn == BuiltIn.ALL || isLoopback(header)) {
       return true;
     }
     String host = PORT.matcher(header.toLowerCase(Locale.ROOT)).replaceFirst("");
@@ -44,5 +55,17 @@ public record AllowedHosts(BuiltIn builtIn, List<String> names) {
             .anyMatch(
                 name ->
                     name.startsWith("*") ? host.endsWith(name.substring(1)) : name.equals(host));
+  }
+
+  /** Whether a Host header, with or without a port, names the local machine. */
+  static boolean isLoopback(String host) {
+    if (host.equals(lastMatch)) {
+      return true;
+    }
+    boolean matches = LOOPBACK.matcher(host).matches();
+    if (matches) {
+      lastMatch = host;
+    }
+    return matches;
   }
 }

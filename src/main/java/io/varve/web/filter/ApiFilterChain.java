@@ -14,15 +14,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** The servlet filter that creates each {@link ApiRequest} and runs the filters. Thread-safe. */
-final class ApiFilterChain implements Filter {
-  private final List<ApiFilter> filters;
-  private final ByteBudget budget;
-
-  ApiFilterChain(List<ApiFilter> filters, ByteBudget budget) {
-    this.filters = List.copyOf(filters);
-    this.budget = budget;
-  }
-
+record ApiFilterChain(List<ApiFilter> filters, ByteBudget budget) implements Filter {
   @Override
   public void doFilter(ServletRequest received, ServletResponse response, FilterChain servlet)
       throws IOException, ServletException {
@@ -30,30 +22,26 @@ final class ApiFilterChain implements Filter {
         ApiRequest.wrap(
             (HttpServletRequest) received, (HttpServletResponse) response, budget.open());
     try {
-      new RemainingFilters(request, servlet).proceed((HttpServletResponse) response);
+      proceed(0, request, (HttpServletResponse) response, servlet);
+    } catch (IOException | ServletException | RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new ServletException(e);
     } finally {
       request.call().release();
     }
   }
 
-  private final class RemainingFilters implements ApiFilter.Chain {
-    private final ApiRequest request;
-    private final FilterChain servlet;
-    private int next;
-
-    RemainingFilters(ApiRequest request, FilterChain servlet) {
-      this.request = request;
-      this.servlet = servlet;
-    }
-
-    @Override
-    public void proceed(HttpServletResponse response) throws IOException, ServletException {
-      request.call().respondWith(response);
-      if (next < filters.size()) {
-        filters.get(next++).filter(request, response, this);
-      } else {
-        servlet.doFilter(request, response);
-      }
+  private void proceed(
+      int next, ApiRequest request, HttpServletResponse response, FilterChain servlet)
+      throws Exception {
+    request.call().respondWith(response);
+    if (next < filters.size()) {
+      filters
+          .get(next)
+          .filter(request, response, rest -> proceed(next + 1, request, rest, servlet));
+    } else {
+      servlet.doFilter(request, response);
     }
   }
 }

@@ -20,17 +20,9 @@ import org.springframework.http.MediaType;
  * quickly, and their bytes count against later requests. Streams have no size limit, so they are
  * slowed down instead.
  */
-final class BandwidthThrottle {
+record BandwidthThrottle(CallerTokenBuckets rate, String caller) {
   /** The maximum number of bytes that a stream passes between two pauses. */
   private static final int STEP_BYTES = 8192;
-
-  private final CallerTokenBuckets rate;
-  private final String caller;
-
-  BandwidthThrottle(CallerTokenBuckets rate, String caller) {
-    this.rate = rate;
-    this.caller = caller;
-  }
 
   InputStream wrap(HttpServletRequest request, InputStream body) {
     boolean isStream = request.getServletPath().equals("/v1/bulk"); // in any spelling

@@ -5,7 +5,6 @@ import io.varve.model.LimitErrors;
 import io.varve.web.http.ArrayInputStream;
 import io.varve.web.request.ApiFilter;
 import io.varve.web.request.ApiRequest;
-import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -17,31 +16,21 @@ import java.util.Set;
  * Bounds the time in which a body must arrive. The server itself bounds only each read, so a client
  * that sends a byte from time to time could keep its request open without end.
  */
-final class BodyTimeoutFilter implements ApiFilter {
+record BodyTimeoutFilter(Duration timeout) implements ApiFilter {
   /** Bulk loads and backup uploads, which have no deadline because they buffer little data. */
   private static final Set<String> STREAMED_PATHS = Set.of("/v1/bulk", "/v1/admin/restore");
 
   /** Each MB that has arrived extends the time by a second. */
   private static final int BYTES_PER_SECOND = 1 << 20;
 
-  private final Duration timeout;
-
-  BodyTimeoutFilter(Duration timeout) {
-    this.timeout = timeout;
-  }
-
   @Override
   public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
-      throws IOException, ServletException {
-    if (hasBody(request) && !isStreamed(request)) {
+      throws Exception {
+    // The length is -1 for a chunked body and for no body.
+    if (request.getContentLengthLong() != 0 && !isStreamed(request)) {
       request.decorateBody(TimedStream::new);
     }
     chain.proceed(response);
-  }
-
-  /** Whether there may be a body. The length is -1 for a chunked body and for no body. */
-  private static boolean hasBody(HttpServletRequest request) {
-    return request.getContentLengthLong() != 0;
   }
 
   /** Whether the raw path is exempt from the deadline. A differently encoded path is not. */

@@ -12,7 +12,6 @@ import io.varve.web.request.ApiCall;
 import io.varve.web.request.ApiFilter;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
-import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -67,14 +66,8 @@ public final class CallPipeline implements ApiFilter, ApplicationListener<Contex
 
   @Override
   public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
-      throws IOException, ServletException {
-    try {
-      var _ = run(request.call(), () -> chain.proceed(response));
-    } catch (IOException | ServletException | RuntimeException e) {
-      throw e;
-    } catch (Exception e) {
-      throw new ServletException(e);
-    }
+      throws Exception {
+    var _ = run(request.call(), () -> chain.proceed(response));
   }
 
   /** Runs the operation of a call. The result continues a call that the operation has deferred. */

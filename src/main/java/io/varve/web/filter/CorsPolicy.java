@@ -59,7 +59,7 @@ final class CorsPolicy {
   private boolean isLocalPage(HttpServletRequest request, String origin) {
     return isForLocalPages(request)
         && (origin.startsWith("http://") || origin.startsWith("https://"))
-        && LoopbackHosts.isLoopback(origin.substring(origin.indexOf("//") + 2));
+        && AllowedHosts.isLoopback(origin.substring(origin.indexOf("//") + 2));
   }
 
   private boolean isForLocalPages(HttpServletRequest request) {

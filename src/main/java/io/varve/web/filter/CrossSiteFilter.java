@@ -6,16 +6,15 @@ import io.varve.web.http.HttpMethods;
 import io.varve.web.http.RequestOrigin;
 import io.varve.web.request.ApiFilter;
 import io.varve.web.request.ApiRequest;
-import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
+import org.springframework.web.cors.CorsUtils;
 
 /** Refuses cross-site requests, which a browser sends on behalf of a page of another site. */
-final class CrossSiteFilter implements ApiFilter {
+record CrossSiteFilter(AllowedHosts hosts, CorsPolicy cors) implements ApiFilter {
   /*
    * The browser of a user has the same network access as the user: on their machine, behind their
    * firewall. Any page can make it send requests here, though it cannot read the responses.
@@ -38,17 +37,9 @@ final class CrossSiteFilter implements ApiFilter {
    */
   private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS");
 
-  private final AllowedHosts hosts;
-  private final CorsPolicy cors;
-
-  CrossSiteFilter(AllowedHosts hosts, CorsPolicy cors) {
-    this.hosts = hosts;
-    this.cors = cors;
-  }
-
   @Override
   public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
-      throws IOException, ServletException {
+      throws Exception {
     cors.addVary(request, response);
     boolean isAllowed = cors.allows(request);
     String reason = reasonToRefuse(request, isAllowed);
@@ -69,7 +60,7 @@ final class CrossSiteFilter implements ApiFilter {
     if (isAllowed) {
       return null;
     }
-    if (isPreflight(request)) {
+    if (CorsUtils.isPreFlightRequest(request)) {
       return "Pages of other sites may not use this service.";
     }
     boolean mayWrite =
@@ -77,11 +68,5 @@ final class CrossSiteFilter implements ApiFilter {
     return mayWrite && RequestOrigin.isCrossOrigin(request)
         ? "A page of another site made a browser send this request."
         : null;
-  }
-
-  private static boolean isPreflight(HttpServletRequest request) {
-    return request.getMethod().equals("OPTIONS")
-        && request.getHeader(HttpHeaders.ORIGIN) != null
-        && request.getHeader(HttpHeaders.ACCESS_CONTROL_REQUEST_METHOD) != null;
   }
 }

@@ -3,7 +3,7 @@ package io.varve.web.filter;
 import io.varve.security.AuthenticationMode;
 import io.varve.web.auth.AuditLog;
 import io.varve.web.auth.AuthenticationFilter;
-import io.varve.web.compression.DecompressionFilter;
+import io.varve.web.compression.DecompressedRequest;
 import io.varve.web.forward.LeaderRoutingFilter;
 import io.varve.web.http.NodeHeader;
 import io.varve.web.http.SecurityHeaders;
@@ -37,7 +37,6 @@ import org.springframework.core.Ordered;
  */
 @ManagementContextConfiguration(value = ManagementContextType.CHILD, proxyBeanMethods = false)
 final class FilterConfiguration {
-
   /** The name of a bean that exists if the etcd API is on. */
   private static final String ETCD_GATEWAY_FILTER = "etcdGatewayFilter";
 
@@ -68,10 +67,10 @@ final class FilterConfiguration {
     beans.getBeanProvider(NodeHeader.class).ifAvailable(node -> filters.add(headers(node::write)));
     beans.getBeanProvider(LeaderRoutingFilter.class).ifAvailable(filters::add); // it reads bodies
     filters.add(CompleteResponseValve::markCompletion);
-    filters.add(new DecompressionFilter());
+    filters.add(DecompressedRequest::filter);
     if (!isManagement) {
-      filters.add(
-          beans.getBean(RateLimitFilter.class)); // it counts plain bytes, on the node that responds
+      // The rate limit counts plain bytes, on the node that responds.
+      filters.add(beans.getBean(RateLimitFilter.class));
       filters.add(beans.getBean(CallPipeline.class));
       filters.add(beans.getBean(DataCallRouter.class));
     }

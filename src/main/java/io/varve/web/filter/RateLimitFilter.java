@@ -8,9 +8,7 @@ import io.varve.web.limits.Upkeep;
 import io.varve.web.request.ApiCall;
 import io.varve.web.request.ApiFilter;
 import io.varve.web.request.ApiRequest;
-import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -54,7 +52,7 @@ public final class RateLimitFilter implements ApiFilter {
   /** Counts the bytes of a request and its response. {@link CallPipeline} admits the request. */
   @Override
   public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
-      throws IOException, ServletException {
+      throws Exception {
     if (bytes == null || request.area() != RawRequestPath.Area.API) {
       chain.proceed(response);
     } else {

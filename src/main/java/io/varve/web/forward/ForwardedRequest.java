@@ -41,7 +41,7 @@ final class ForwardedRequest {
   /** Whether the body can be sent again. */
   private final boolean isReplayable;
 
-  private final long timeoutNanos;
+  private final Duration baseTimeout;
   private final long declaredBytes;
   private final int expansion;
 
@@ -66,20 +66,18 @@ final class ForwardedRequest {
       this.streamedBody = stream;
       this.body = length > 0 ? BodyPublishers.fromPublisher(chunks, length) : chunks;
     } else if (length > 0) {
-      // This node may yet serve the request itself.
-      buffered = call.bufferBody(in -> REPLAYABLE_BODY.readAll(in, length, call.budget()));
+      buffered = REPLAYABLE_BODY.readAll(call.body(), length, call.budget());
+      call.restoreBody(buffered); // this node may yet serve the request itself
       this.streamedBody = null;
       this.body = BodyPublishers.ofByteArray(buffered);
     } else {
       this.streamedBody = null;
       this.body = BodyPublishers.noBody();
     }
-    this.timeoutNanos =
-        (forwarding == Forwarding.LONG || countsAll(call)
-                ? LONG_TIMEOUT
-                : timeout.plus(
-                    forwarding == Forwarding.WAITING ? WebLimits.MAX_LEASE_WAIT : Duration.ZERO))
-            .toNanos();
+    boolean countsAll = String.valueOf(call.queryString()).contains("countAll=true");
+    Duration wait = forwarding == Forwarding.WAITING ? WebLimits.MAX_LEASE_WAIT : Duration.ZERO;
+    this.baseTimeout =
+        forwarding == Forwarding.LONG || countsAll ? LONG_TIMEOUT : timeout.plus(wait);
     this.declaredBytes = length;
     this.expansion = call.header("Content-Encoding") == null ? 1 : COMPRESSION;
     this.startedNanos = arrivedNanos + (System.nanoTime() - acceptedNanos);
@@ -92,10 +90,6 @@ final class ForwardedRequest {
 
   void setObstacle(@Nullable String reason) {
     obstacle = reason;
-  }
-
-  boolean isRead() {
-    return call.isRead();
   }
 
   /** Whether the client has left during a wait. The leader must not give it a lock or a job. */
@@ -157,8 +151,8 @@ final class ForwardedRequest {
   /** The timeout grows with the body, whose length may show only as it is read. */
   Duration timeout() {
     long bytes = Math.max(declaredBytes, streamedBody == null ? 0 : streamedBody.bytesRead());
-    return Duration.ofNanos(timeoutNanos)
-        .plusSeconds(Math.min(bytes, Integer.MAX_VALUE) * expansion / BYTES_PER_SECOND);
+    return baseTimeout.plusSeconds(
+        Math.min(bytes, Integer.MAX_VALUE) * expansion / BYTES_PER_SECOND);
   }
 
   /** Ends the reading of a streamed body, once no further attempt follows. */
@@ -166,10 +160,5 @@ final class ForwardedRequest {
     if (streamedBody != null) {
       streamedBody.close();
     }
-  }
-
-  private static boolean countsAll(ApiCall call) {
-    String query = call.queryString();
-    return query != null && query.contains("countAll=true");
   }
 }

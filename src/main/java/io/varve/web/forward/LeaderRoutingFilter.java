@@ -20,7 +20,6 @@ import io.varve.web.request.RestCall;
 import io.varve.web.request.ServedBy;
 import io.varve.web.routing.DataCallRouter;
 import io.varve.web.routing.Placement;
-import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  * older state. Each handler declares with {@link ServedBy} whether it needs the leader.
  */
 public final class LeaderRoutingFilter implements ApiFilter {
-
   /** The header with the maximum age of the state that was read. */
   static final String LAG = "Varve-Lag";
 
@@ -75,7 +73,7 @@ public final class LeaderRoutingFilter implements ApiFilter {
 
   @Override
   public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
-      throws IOException, ServletException {
+      throws Exception {
     boolean isServedHere;
     try {
       isServedHere = route(request);

@@ -24,7 +24,9 @@ import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpResponse;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -34,7 +36,7 @@ import org.apache.coyote.CloseNowException;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards requests unchanged to another node, and returns its responses. Thread-safe. */
-final class RequestForwarder {
+record RequestForwarder(String nodeId, MemberConnections connections, Duration timeout) {
   /** Hop-by-hop headers, and the headers that are set again for the next connection. */
   private static final Set<String> HOP_BY_HOP_HEADERS =
       Set.of(
@@ -62,16 +64,6 @@ final class RequestForwarder {
    * still responds.
    */
   static final long POLL_INTERVAL_MS = 500;
-
-  private final String nodeId;
-  private final MemberConnections connections;
-  private final Duration timeout;
-
-  RequestForwarder(String nodeId, MemberConnections connections, Duration timeout) {
-    this.nodeId = nodeId;
-    this.connections = connections;
-    this.timeout = timeout;
-  }
 
   /**
    * Prepares a request to be forwarded. Reads the body if it is short.
@@ -229,15 +221,12 @@ final class RequestForwarder {
 
   private static void copy(HttpResponse<?> upstream, ApiCall call) {
     call.setStatus(upstream.statusCode());
-    upstream
-        .headers()
-        .map()
-        .forEach(
-            (name, values) -> {
-              if (!HOP_BY_HOP_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
-                call.setHeader(name, values.getFirst());
-                values.stream().skip(1).forEach(value -> call.addHeader(name, value));
-              }
-            });
+    for (Map.Entry<String, List<String>> header : upstream.headers().map().entrySet()) {
+      String name = header.getKey();
+      if (!HOP_BY_HOP_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
+        call.setHeader(name, header.getValue().getFirst());
+        header.getValue().stream().skip(1).forEach(value -> call.addHeader(name, value));
+      }
+    }
   }
 }

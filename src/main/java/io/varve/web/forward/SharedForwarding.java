@@ -67,7 +67,7 @@ record SharedForwarding(ClusterNode node, ForwardedRequest request, BooleanSuppl
     } catch (IOException e) {
       if (e instanceof ConnectException || call.withdraw()) {
         request.setObstacle(NOT_SENT);
-      } else if (!request.isRead()) {
+      } else if (!request.call().isRead()) {
         throw TransactionErrors.unknownOutcome(e);
       }
       return null;

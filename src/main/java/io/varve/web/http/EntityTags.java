@@ -24,7 +24,7 @@ public record EntityTags(boolean any, List<Tag> tags) {
    * A tag of the header.
    *
    * @param weak whether it is marked as weak
-   * @param opaque the text between the quotes
+   * @param opaque the text between the quotes, without a {@link #CODING}
    */
   record Tag(boolean weak, String opaque) {}
 
@@ -48,24 +48,22 @@ public record EntityTags(boolean any, List<Tag> tags) {
 
   /** Parses all headers of this name together; returns null if there are none. */
   public static @Nullable EntityTags parse(String name, List<String> headers) {
-    return headers.isEmpty() ? null : parse(name, String.join(",", headers).strip());
-  }
-
-  private static EntityTags parse(String name, String text) {
+    if (headers.isEmpty()) {
+      return null;
+    }
+    String text = String.join(",", headers).strip();
     if (text.equals("*")) {
       return new EntityTags(true, List.of());
     }
     Matcher matcher = TAG.matcher(text);
     var tags = new ArrayList<Tag>();
     int end = 0;
-    while (end < text.length()) {
-      if (!matcher.region(end, text.length()).lookingAt()) {
-        throw StoreErrors.malformed(name, "This header must be * or a list of quoted tags.");
-      }
-      tags.add(new Tag(matcher.group(1) != null, matcher.group(2)));
+    while (end < text.length() && matcher.region(end, text.length()).lookingAt()) {
+      tags.add(
+          new Tag(matcher.group(1) != null, CODING.matcher(matcher.group(2)).replaceFirst("")));
       end = matcher.end();
     }
-    if (tags.isEmpty()) {
+    if (tags.isEmpty() || end < text.length()) {
       throw StoreErrors.malformed(name, "This header must be * or a list of quoted tags.");
     }
     return new EntityTags(false, List.copyOf(tags));
@@ -73,7 +71,7 @@ public record EntityTags(boolean any, List<Tag> tags) {
 
   /** Whether one of the tags is {@code opaque} and not weak; {@code *} does not count. */
   public boolean hasStrong(String opaque) {
-    return tags.stream().anyMatch(tag -> !tag.weak() && withoutCodingSuffix(tag).equals(opaque));
+    return tags.stream().anyMatch(tag -> !tag.weak() && tag.opaque().equals(opaque));
   }
 
   /** For If-Match: whether a strong tag names any representation of this entry. */
@@ -104,10 +102,6 @@ public record EntityTags(boolean any, List<Tag> tags) {
   }
 
   private static boolean matches(Tag tag, StoreId storeId, Revision revision, Representation form) {
-    return withoutCodingSuffix(tag).equals(opaque(storeId, revision) + form.tagSuffix());
-  }
-
-  private static String withoutCodingSuffix(Tag tag) {
-    return CODING.matcher(tag.opaque()).replaceFirst("");
+    return tag.opaque().equals(opaque(storeId, revision) + form.tagSuffix());
   }
 }

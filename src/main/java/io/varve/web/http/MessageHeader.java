@@ -1,11 +1,8 @@
 package io.varve.web.http;
 
 import io.varve.model.StoreErrors;
-import io.varve.model.api.StoreException;
+import io.varve.model.Value;
 import io.varve.model.history.Attribution;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,16 +23,20 @@ public final class MessageHeader {
       return null;
     }
     byte[] utf8 = PercentEncoding.decode(sent);
-    if (utf8 == null) {
-      throw notEncoded();
-    }
-    if (utf8.length > Attribution.MAX_MESSAGE_BYTES) {
+
+    if (utf8 != null && utf8.length > Attribution.MAX_MESSAGE_BYTES) {
       throw StoreErrors.malformed(
           NAME,
           "The message has %s bytes; the limit is %s. Shorten it."
               .formatted(utf8.length, Attribution.MAX_MESSAGE_BYTES));
     }
-    String message = text(utf8);
+    String message = utf8 == null ? null : Value.wrap(utf8, null).utf8();
+    if (message == null) {
+      throw StoreErrors.malformed(
+          NAME,
+          "The message is not percent-encoded UTF-8. Write % as %25, and"
+              + " percent-encode each byte beyond ASCII, as in %C3%A9.");
+    }
     for (int i = 0; i < message.length(); i++) {
       int type = Character.getType(message.charAt(i));
       if (type == Character.CONTROL
@@ -48,20 +49,5 @@ public final class MessageHeader {
       }
     }
     return message;
-  }
-
-  private static String text(byte[] utf8) {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString();
-    } catch (CharacterCodingException _) {
-      throw notEncoded();
-    }
-  }
-
-  private static StoreException notEncoded() {
-    return StoreErrors.malformed(
-        NAME,
-        "The message is not percent-encoded UTF-8. Write % as %25, and"
-            + " percent-encode each byte beyond ASCII, as in %C3%A9.");
   }
 }

@@ -9,20 +9,14 @@ import org.springframework.stereotype.Component;
  * revision other than the newest revision sets the header itself before it responds.
  */
 @Component
-public final class RevisionHeaders {
+public record RevisionHeaders(MvccTransactionManager transactions) {
   public static final String REVISION = "Varve-Revision";
   public static final String DURABLE_REVISION = "Varve-Durable-Revision";
   public static final String STORE_ID = "Varve-Store-Id";
 
-  private final MvccTransactionManager transactions;
-
   /** A response of any kind. */
   public interface Target {
     void setHeader(String name, String value);
-  }
-
-  RevisionHeaders(MvccTransactionManager transactions) {
-    this.transactions = transactions;
   }
 
   /** Sets all headers to the current state. */

@@ -14,14 +14,8 @@ import org.springframework.stereotype.Component;
  * holds the key's claim, no record can be stored until the request has ended.
  */
 @Component
-public final class FenceKeys {
+public record FenceKeys(MvccTransactionManager transactions) {
   private static final String HEADER = "Fence-Key";
-
-  private final MvccTransactionManager transactions;
-
-  FenceKeys(MvccTransactionManager transactions) {
-    this.transactions = transactions;
-  }
 
   /** Runs the work of a call, unless the call has been fenced. */
   public void run(ApiCall call, ApiCall.Step work) throws Exception {

@@ -28,7 +28,8 @@ public record BodySizeLimit(ErrorCode code, String subject, long bytes, String r
   /** Refuses a body whose Content-Length is over the limit; -1 means that it is unknown. */
   void checkContentLength(long contentLength) {
     if (contentLength > bytes) {
-      throw tooLarge(contentLength);
+      StoreException fact = LimitErrors.tooLarge(code, subject, "bytes", bytes, contentLength);
+      throw StoreErrors.error(code, (fact.detail() + " " + remedy).strip(), fact.context());
     }
   }
 
@@ -51,24 +52,11 @@ public record BodySizeLimit(ErrorCode code, String subject, long bytes, String r
 
   /** Wraps {@code body} to enforce the limit, and reports each read to {@code meter}. */
   InputStream limit(InputStream body, LongConsumer meter) {
-    return new ArrayInputStream() {
-      private long bytesRead;
-
-      @Override
-      public int read(byte[] target, int offset, int length) throws IOException {
-        int some = body.read(target, offset, length);
-        bytesRead += Math.max(0, some);
-        if (bytesRead > bytes) {
-          throw tooLarge(bytesRead);
-        }
-        meter.accept(Math.max(0, some));
-        return some;
-      }
-    };
-  }
-
-  private StoreException tooLarge(long actual) {
-    StoreException fact = LimitErrors.tooLarge(code, subject, "bytes", bytes, actual);
-    return StoreErrors.error(code, (fact.detail() + " " + remedy).strip(), fact.context());
+    return ArrayInputStream.metered(
+        body,
+        (count, total) -> {
+          checkContentLength(total);
+          meter.accept(count);
+        });
   }
 }

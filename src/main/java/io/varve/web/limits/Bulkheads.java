@@ -1,8 +1,8 @@
 package io.varve.web.limits;
 
 import java.util.Map;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
 
 /**
  * Limits how many calls of each kind run at a time, since virtual threads set no bound.
@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A permit is held while the store works, not while a body is read or a response is written. A
  * slow client therefore costs other clients only the bytes that it holds; see {@link ByteBudget}.
  */
+@Component
 public final class Bulkheads {
   private final Bulkhead reads;
   private final Bulkhead writes;
@@ -18,17 +19,17 @@ public final class Bulkheads {
   private final Bulkhead bulkLoads;
   private final Bulkhead streams;
 
-  public Bulkheads(ConcurrencySettings settings, LongSupplier nanoTime) {
-    this.reads = limit("reads", settings.reads(), settings, nanoTime);
-    this.writes = limit("writes", settings.writes(), settings, nanoTime);
-    this.scans = limit("scans", settings.scans(), settings, nanoTime);
-    this.bulkLoads = limit("bulk loads", settings.bulkLoads(), settings, nanoTime);
-    this.streams = limit("streamed scans", settings.streams(), settings, nanoTime);
+  Bulkheads(WebLimits limits) {
+    ConcurrencySettings settings = limits.concurrency();
+    this.reads = limit("reads", settings.reads(), settings);
+    this.writes = limit("writes", settings.writes(), settings);
+    this.scans = limit("scans", settings.scans(), settings);
+    this.bulkLoads = limit("bulk loads", settings.bulkLoads(), settings);
+    this.streams = limit("streamed scans", settings.streams(), settings);
   }
 
-  private static Bulkhead limit(
-      String kind, int maxRunning, ConcurrencySettings settings, LongSupplier nanoTime) {
-    return new Bulkhead(kind, maxRunning, settings.waiting(), settings.maxWait(), nanoTime);
+  private static Bulkhead limit(String kind, int maxRunning, ConcurrencySettings settings) {
+    return new Bulkhead(kind, maxRunning, settings.waiting(), settings.maxWait(), System::nanoTime);
   }
 
   /** The limits, by the name of their kind in a metric. */

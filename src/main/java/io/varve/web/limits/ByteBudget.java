@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.stereotype.Component;
 
 /**
  * Bounds the bytes of bodies and responses that requests hold in the heap, all of them together.
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * authenticated caller is limited to its {@link CallerShare}, and a tenth of the budget always
  * stays available to other callers.
  */
+@Component
 public final class ByteBudget {
   /** A request may exceed the budget while other requests hold at most 1/NEARLY_ALONE of it. */
   private static final int NEARLY_ALONE = 16;
@@ -38,6 +41,11 @@ public final class ByteBudget {
 
   /** The bytes by which single requests of authenticated callers exceed 90 % of the budget. */
   private final AtomicLong overdraft = new AtomicLong();
+
+  @Autowired
+  ByteBudget(WebLimits limits) {
+    this(limits.bytesInFlight());
+  }
 
   /** Bounds all shares together by {@code maxBytes}. */
   public ByteBudget(long maxBytes) {
@@ -179,8 +187,7 @@ public final class ByteBudget {
     /** Releases all bytes of this share. */
     public void release() {
       if (bytes > 0) {
-        held.addAndGet(-bytes);
-        count(-bytes);
+        resize(0);
         meanHoldTime.record(System.nanoTime() - startedNanos);
       }
     }

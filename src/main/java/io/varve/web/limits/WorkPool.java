@@ -2,7 +2,6 @@ package io.varve.web.limits;
 
 import io.varve.model.LimitErrors;
 import io.varve.model.StoreErrors;
-import io.varve.model.api.StoreException;
 import io.varve.model.capacity.CallerQuota;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -74,7 +73,11 @@ public final class WorkPool implements AutoCloseable {
     }
     String callerId = CallerScope.current().callerId();
     if (!admitted.tryAdd(callerId)) {
-      throw rejection();
+      throw LimitErrors.tooManyRequests(
+          "The service runs %s %s at a time, and its queue is full. Try later."
+              .formatted(threads, kind),
+          threads,
+          mean.retryMs(waiting(), threads));
     }
     try {
       return runNext(call);
@@ -100,17 +103,6 @@ public final class WorkPool implements AutoCloseable {
       throw StoreErrors.shuttingDown();
     }
     return this.<T, E>await(task);
-  }
-
-  private StoreException rejection() {
-    return LimitErrors.tooManyRequests(
-        "The service runs "
-            + threads
-            + " "
-            + kind
-            + " at a time, and its queue is full. Try later.",
-        threads,
-        mean.retryMs(waiting(), threads));
   }
 
   private <T extends @Nullable Object, E extends Exception> T timed(Bulkhead.Call<T, E> call)

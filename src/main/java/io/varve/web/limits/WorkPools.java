@@ -8,6 +8,8 @@ import io.varve.txn.ops.Operation;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.stereotype.Component;
 
 /**
  * Runs long work of requests on pools of platform threads, apart from the short calls, which stay
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * processors with the carriers, and the operating system schedules them fairly. Tasks take turns:
  * long work is split into many tasks. See docs/internals/service.md.
  */
+@Component
 public final class WorkPools implements AutoCloseable {
   /** A body or a response above this size is parsed, written and hashed on a pool. */
   public static final int LARGE_BYTES = 64 << 10;
@@ -31,12 +34,14 @@ public final class WorkPools implements AutoCloseable {
   private final SessionScope session;
   private final ObservationRegistry observations;
 
-  public WorkPools(PoolSettings settings, SessionScope session, ObservationRegistry observations) {
+  WorkPools(
+      WebLimits limits, SessionScope session, ObjectProvider<ObservationRegistry> observations) {
+    PoolSettings settings = limits.pools();
     this.work = new WorkPool("scans", settings.work(), settings.waiting());
     this.writes = new WorkPool("large writes", settings.writes(), settings.waiting());
     this.jobs = new WorkPool("jobs", settings.jobs(), settings.waiting());
     this.session = session;
-    this.observations = observations;
+    this.observations = observations.getIfAvailable(() -> ObservationRegistry.NOOP);
   }
 
   /** The pools, by their name in metrics. */
@@ -89,20 +94,13 @@ public final class WorkPools implements AutoCloseable {
   private <T extends @Nullable Object, E extends Exception> Bulkhead.Call<T, E> inCallersContext(
       Bulkhead.Call<T, E> call) {
     ScopedValue.Carrier binding = session.binding();
-    Bulkhead.Call<T, E> observed = observed(call);
-    return () -> binding.call(observed::run);
-  }
-
-  /** Makes the calling thread's current observation the parent of the task's observations. */
-  private <T extends @Nullable Object, E extends Exception> Bulkhead.Call<T, E> observed(
-      Bulkhead.Call<T, E> call) {
     Observation parent = WorkPool.isInPool() ? null : observations.getCurrentObservation();
     if (parent == null) {
-      return call;
+      return () -> binding.call(call::run);
     }
     return () -> {
       try (Observation.Scope _ = parent.openScope()) {
-        return call.run();
+        return binding.call(call::run);
       }
     };
   }

@@ -1,7 +1,5 @@
 package io.varve.web.openapi;
 
-import static java.util.Map.entry;
-
 import io.swagger.v3.oas.models.headers.Header;
 import io.swagger.v3.oas.models.media.JsonSchema;
 import io.swagger.v3.oas.models.media.Schema;
@@ -18,61 +16,55 @@ final class CommonHeaders {
   static final String WWW_AUTHENTICATE = "WWW-Authenticate";
 
   /** The headers of every response. */
-  static final Set<String> ALWAYS =
+  private static final Set<String> ALWAYS =
       Set.of("Varve-Store-Id", "Varve-Revision", "Varve-Durable-Revision");
 
   private static final Map<String, Header> ALL =
       Map.ofEntries(
-          entry(
+          header(
               "Varve-Store-Id",
-              always(
-                  "The id of the store that responded.",
-                  text("^[0-9a-f]{16}$"),
-                  "3f2a9c01d4e5b678")),
-          entry(
+              "The id of the store that responded.",
+              text("^[0-9a-f]{16}$"),
+              "3f2a9c01d4e5b678"),
+          header(
               "Varve-Revision",
-              always(
-                  "The revision that was read or written; for a refused write, the revision at"
-                      + " which it was checked.",
-                  number(),
-                  913)),
-          entry(
+              "The revision that was read or written; for a refused write, the revision at"
+                  + " which it was checked.",
+              number(),
+              913),
+          header(
               "Varve-Durable-Revision",
-              always("The newest revision that survives a power failure.", number(), 913)),
-          entry(
+              "The newest revision that survives a power failure.",
+              number(),
+              913),
+          header(
               ETAG,
-              header(
-                  "The version of the entry: the store id and the revision that wrote it. With 412,"
-                      + " the version of the current entry, if there is one.",
-                  text("^\"[0-9a-f]{16}(-[0-9]+(-entry)?)?\"$"),
-                  "\"3f2a9c01d4e5b678-913\"")),
-          entry(
+              "The version of the entry: the store id and the revision that wrote it. With 412,"
+                  + " the version of the current entry, if there is one.",
+              text("^\"[0-9a-f]{16}(-[0-9]+(-entry)?)?\"$"),
+              "\"3f2a9c01d4e5b678-913\""),
+          header(
               "Varve-Expires",
-              header(
-                  "The time when the key expires; omitted if it does not.",
-                  text("Z$"),
-                  "2030-01-01T00:00:00Z")),
-          entry(
+              "The time when the key expires; omitted if it does not.",
+              text("Z$"),
+              "2030-01-01T00:00:00Z"),
+          header(
               "Location",
-              header(
-                  "The path of the new resource.",
-                  text("^/v1/"),
-                  "/v1/transactions/3f2a9c01d4e5b678")),
-          entry(
+              "The path of the new resource.",
+              text("^/v1/"),
+              "/v1/transactions/3f2a9c01d4e5b678"),
+          header(
               "Idempotency-Replayed",
-              header(
-                  "`true` if an earlier request with the same `Idempotency-Key` got this response.",
-                  text("^true$"),
-                  "true")),
-          entry(
+              "`true` if an earlier request with the same `Idempotency-Key` got this response.",
+              text("^true$"),
+              "true"),
+          header(
               RETRY_AFTER,
-              header(
-                  "How long to wait before the next attempt, in seconds.",
-                  number().minimum(BigDecimal.ONE),
-                  1)),
-          entry(
-              WWW_AUTHENTICATE,
-              header("The required authentication scheme.", text("^Bearer$"), "Bearer")));
+              "How long to wait before the next attempt, in seconds.",
+              number().minimum(BigDecimal.ONE),
+              1),
+          header(
+              WWW_AUTHENTICATE, "The required authentication scheme.", text("^Bearer$"), "Bearer"));
 
   private CommonHeaders() {}
 
@@ -90,12 +82,16 @@ final class CommonHeaders {
     response.addHeaderObject(name, new Header().$ref("#/components/headers/" + name));
   }
 
-  private static Header always(String description, Schema<?> schema, Object example) {
-    return header(description, schema, example).required(true);
+  /** Adds the headers of every response, and sorts all headers. */
+  static void complete(ApiResponse response) {
+    ALWAYS.forEach(name -> addTo(response, name));
+    response.setHeaders(new TreeMap<>(response.getHeaders()));
   }
 
-  private static Header header(String description, Schema<?> schema, Object example) {
-    return new Header().description(description).schema(schema).example(example);
+  private static Map.Entry<String, Header> header(
+      String name, String description, Schema<?> schema, Object example) {
+    Header header = new Header().description(description).schema(schema).example(example);
+    return Map.entry(name, ALWAYS.contains(name) ? header.required(true) : header);
   }
 
   private static Schema<?> text(String pattern) {

@@ -8,15 +8,11 @@ import io.swagger.v3.oas.models.media.MediaType;
 import io.swagger.v3.oas.models.media.Schema;
 import io.swagger.v3.oas.models.responses.ApiResponse;
 import io.varve.model.api.ErrorCode;
-import java.lang.reflect.Method;
-import java.lang.reflect.Parameter;
-import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.regex.Pattern;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springdoc.core.customizers.OperationCustomizer;
@@ -28,27 +24,26 @@ import org.springframework.web.method.HandlerMethod;
 /** Gives every operation the responses that its {@link ApiErrors} name, one for each status. */
 @Component
 record ErrorResponses(ProblemCatalog problems) implements OperationCustomizer {
-  static final String PROBLEM_JSON = "application/problem+json";
+  private static final String PROBLEM_JSON = "application/problem+json";
 
   private static final String PROBLEM = "#/components/schemas/Problem";
 
-  /** An error code in a description that {@link #describe} has written. */
-  private static final Pattern CODE = Pattern.compile("`([A-Z_]+)`: ");
+  /** The extension in which an operation keeps its error codes until {@link #addTo}. */
+  private static final String CODES = "x-error-codes";
 
   /** Errors that every operation may return. */
-  static final Set<ErrorCode> COMMON =
-      Set.copyOf(
-          EnumSet.of(
-              ErrorCode.MALFORMED_REQUEST,
-              ErrorCode.UNAUTHENTICATED,
-              ErrorCode.FORBIDDEN,
-              ErrorCode.NOT_ACCEPTABLE,
-              ErrorCode.TOO_MANY_REQUESTS,
-              ErrorCode.INTERNAL_ERROR,
-              ErrorCode.STORAGE_CORRUPTED,
-              ErrorCode.STORAGE_IO,
-              ErrorCode.STORE_UNAVAILABLE,
-              ErrorCode.SHUTTING_DOWN));
+  private static final Set<ErrorCode> COMMON =
+      Set.of(
+          ErrorCode.MALFORMED_REQUEST,
+          ErrorCode.UNAUTHENTICATED,
+          ErrorCode.FORBIDDEN,
+          ErrorCode.NOT_ACCEPTABLE,
+          ErrorCode.TOO_MANY_REQUESTS,
+          ErrorCode.INTERNAL_ERROR,
+          ErrorCode.STORAGE_CORRUPTED,
+          ErrorCode.STORAGE_IO,
+          ErrorCode.STORE_UNAVAILABLE,
+          ErrorCode.SHUTTING_DOWN);
 
   private static final Set<ErrorCode> JSON_BODY_ERRORS =
       Set.of(
@@ -56,80 +51,77 @@ record ErrorResponses(ProblemCatalog problems) implements OperationCustomizer {
 
   @Override
   public Operation customize(Operation operation, HandlerMethod handler) {
-    byStatus(codes(handler.getMethod()))
-        .forEach(
-            (status, codes) ->
-                operation
-                    .getResponses()
-                    .addApiResponse(Integer.toString(status), toResponse(codes)));
+    Set<ErrorCode> codes = codesOf(operation);
+    if (Stream.of(handler.getMethodParameters())
+        .anyMatch(one -> one.hasParameterAnnotation(RequestBody.class))) {
+      codes.addAll(JSON_BODY_ERRORS);
+    }
+    MergedAnnotations.from(handler.getMethod()).stream(ApiErrors.class)
+        .forEach(errors -> codes.addAll(List.of(errors.getEnumArray("value", ErrorCode.class))));
+    operation.addExtension(CODES, codes.toArray(ErrorCode[]::new));
     return operation;
   }
 
-  /** Returns the responses to requests whose path or method belongs to no operation. */
-  Map<String, ApiResponse> forUnknownOperations() {
-    return Map.of(
-        "NotFound", toResponse(List.of(ErrorCode.NOT_FOUND)),
-        "MethodNotAllowed", toResponse(List.of(ErrorCode.METHOD_NOT_ALLOWED)));
-  }
-
-  /** Replaces the error responses of {@code operation} with references to shared components. */
-  static void moveToComponents(Operation operation, Components components) {
-    operation
-        .getResponses()
-        .replaceAll(
-            (status, response) -> {
-              if (!isError(status)) {
-                return response;
-              }
-              String name = componentName(status, response);
-              ApiResponse earlier = components.getResponses().putIfAbsent(name, response);
-              if (earlier != null && !earlier.equals(response)) {
-                throw new IllegalStateException(
-                    "Two different error responses have the name " + name + ".");
-              }
-              return new ApiResponse().$ref("#/components/responses/" + name);
-            });
-  }
-
-  /** Returns a name such as {@code Error404-KEY_NOT_FOUND}, with the codes that are not common. */
-  private static String componentName(String status, ApiResponse response) {
-    String prefix = (response.getContent() == null ? "HeadError" : "Error") + status;
-    return CODE.matcher(response.getDescription())
-        .results()
-        .map(code -> ErrorCode.valueOf(code.group(1)))
-        .filter(code -> !COMMON.contains(code))
-        .map(code -> "-" + code.name())
-        .collect(Collectors.joining("", prefix, ""));
-  }
-
-  private static Set<ErrorCode> codes(Method method) {
+  /** Returns the errors of an operation so far. It has a handler for each of its media types. */
+  private static Set<ErrorCode> codesOf(Operation operation) {
     Set<ErrorCode> codes = EnumSet.copyOf(COMMON);
-    if (Stream.of(method.getParameters()).anyMatch(ErrorResponses::isJsonBody)) {
-      codes.addAll(JSON_BODY_ERRORS);
+    if (operation.getExtensions() != null
+        && operation.getExtensions().get(CODES) instanceof ErrorCode[] known) {
+      codes.addAll(List.of(known));
     }
-    MergedAnnotations.from(method).stream(ApiErrors.class)
-        .forEach(errors -> codes.addAll(List.of(errors.getEnumArray("value", ErrorCode.class))));
     return codes;
   }
 
-  private static boolean isJsonBody(Parameter parameter) {
-    return parameter.isAnnotationPresent(RequestBody.class);
+  /** Adds the responses to requests whose path or method belongs to no operation. */
+  void addUnknownOperations(Components components) {
+    components.addResponses("NotFound", toResponse(List.of(ErrorCode.NOT_FOUND), components));
+    components.addResponses(
+        "MethodNotAllowed", toResponse(List.of(ErrorCode.METHOD_NOT_ALLOWED), components));
   }
 
-  private Map<Integer, List<ErrorCode>> byStatus(Set<ErrorCode> codes) {
-    return codes.stream()
-        .collect(Collectors.groupingBy(problems::status, TreeMap::new, Collectors.toList()));
+  /**
+   * Adds the error responses of an operation, as references to components with names such as {@code
+   * Error404-KEY_NOT_FOUND}.
+   */
+  void addTo(Operation operation, Components components, boolean isBase64, boolean isHead) {
+    Set<ErrorCode> all = codesOf(operation);
+    operation.setExtensions(null);
+    if (isBase64) {
+      all.remove(ErrorCode.KEY_NOT_PATH_SAFE); // these paths can carry every key
+    }
+    Map<Integer, List<ErrorCode>> byStatus =
+        all.stream().collect(Collectors.groupingBy(problems::status));
+    byStatus.forEach(
+        (status, codes) -> {
+          String name =
+              codes.stream()
+                  .filter(code -> !COMMON.contains(code))
+                  .map(code -> "-" + code.name())
+                  .collect(Collectors.joining("", (isHead ? "HeadError" : "Error") + status, ""));
+          ApiResponse response = toResponse(codes, components);
+          components.addResponses(name, isHead ? response.content(null) : response);
+          operation
+              .getResponses()
+              .addApiResponse(
+                  status.toString(), new ApiResponse().$ref("#/components/responses/" + name));
+        });
   }
 
-  private ApiResponse toResponse(List<ErrorCode> codes) {
+  /** Returns the response with these errors, and adds their examples to {@code components}. */
+  private ApiResponse toResponse(List<ErrorCode> codes, Components components) {
     MediaType body = new MediaType().schema(new Schema<>().$ref(PROBLEM));
-    codes.forEach(
-        code ->
-            body.addExamples(
-                code.name(), new Example().$ref("#/components/examples/" + code.name())));
+    StringJoiner description = new StringJoiner("; ", "", ".");
+    for (ErrorCode code : codes) {
+      description.add("`" + code.name() + "`: " + code.title());
+      body.addExamples(code.name(), new Example().$ref("#/components/examples/" + code.name()));
+      components
+          .getExamples()
+          .computeIfAbsent(
+              code.name(), _ -> new Example().summary(code.title()).value(problems.example(code)));
+    }
     ApiResponse response =
         new ApiResponse()
-            .description(describe(codes))
+            .description(description.toString())
             .content(new Content().addMediaType(PROBLEM_JSON, body));
     if (codes.stream().anyMatch(ErrorResponses::hasRetryAfter)) {
       CommonHeaders.addTo(response, CommonHeaders.RETRY_AFTER);
@@ -140,14 +132,8 @@ record ErrorResponses(ProblemCatalog problems) implements OperationCustomizer {
     if (codes.contains(ErrorCode.PRECONDITION_FAILED)) {
       CommonHeaders.addTo(response, CommonHeaders.ETAG);
     }
+    CommonHeaders.complete(response);
     return response;
-  }
-
-  /** Describes the codes of a response, for people. */
-  static String describe(Collection<ErrorCode> codes) {
-    return codes.stream()
-        .map(code -> "`" + code.name() + "`: " + code.title())
-        .collect(Collectors.joining("; ", "", "."));
   }
 
   private static boolean hasRetryAfter(ErrorCode code) {
@@ -163,9 +149,5 @@ record ErrorResponses(ProblemCatalog problems) implements OperationCustomizer {
           true;
       default -> false;
     };
-  }
-
-  static boolean isError(String status) {
-    return status.compareTo("400") >= 0;
   }
 }

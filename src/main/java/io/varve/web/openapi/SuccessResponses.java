@@ -20,11 +20,7 @@ import org.springframework.web.method.HandlerMethod;
 final class SuccessResponses implements GlobalOperationComponentsCustomizer {
   @Override
   public Operation customize(Operation operation, Components components, HandlerMethod handler) {
-    List<ApiResponse> successes =
-        operation.getResponses().keySet().stream()
-            .filter(status -> !ErrorResponses.isError(status))
-            .map(operation.getResponses()::get)
-            .toList();
+    List<ApiResponse> successes = List.copyOf(operation.getResponses().values());
     ApiResult result = handler.getMethodAnnotation(ApiResult.class);
     if (result != null) {
       // springdoc has derived this response from the return type and from @ResponseStatus.

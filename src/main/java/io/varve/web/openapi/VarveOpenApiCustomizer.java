@@ -7,7 +7,6 @@ import io.swagger.v3.oas.models.OpenAPI;
 import io.swagger.v3.oas.models.Operation;
 import io.swagger.v3.oas.models.PathItem;
 import io.swagger.v3.oas.models.Paths;
-import io.swagger.v3.oas.models.examples.Example;
 import io.swagger.v3.oas.models.media.Content;
 import io.swagger.v3.oas.models.media.JsonSchema;
 import io.swagger.v3.oas.models.media.MediaType;
@@ -19,18 +18,14 @@ import io.swagger.v3.oas.models.responses.ApiResponse;
 import io.swagger.v3.oas.models.responses.ApiResponses;
 import io.swagger.v3.oas.models.servers.Server;
 import io.swagger.v3.oas.models.tags.Tag;
-import io.varve.model.api.ErrorCode;
 import jakarta.servlet.ServletContext;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springdoc.core.customizers.OpenApiCustomizer;
@@ -38,7 +33,9 @@ import org.springframework.stereotype.Component;
 
 /** Completes the document: adds the parts common to all operations, fixes paths, and sorts. */
 @Component
-final class VarveOpenApiCustomizer implements OpenApiCustomizer {
+record VarveOpenApiCustomizer(
+    ProblemCatalog problems, ErrorResponses errors, ServletContext servlets)
+    implements OpenApiCustomizer {
   /** The end of a pattern that matches any rest of a path, slashes included. */
   private static final String REST = "/**";
 
@@ -69,26 +66,27 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
   /** The suffix that springdoc adds to the id of an operation that has several paths or methods. */
   private static final Pattern COUNTER = Pattern.compile("_[0-9]+$");
 
-  private final ProblemCatalog problems;
-  private final ErrorResponses responses;
-  private final String basePath;
-
-  VarveOpenApiCustomizer(
-      ProblemCatalog problems, ErrorResponses responses, ServletContext servlets) {
-    this.basePath = servlets.getContextPath().isEmpty() ? "/" : servlets.getContextPath();
-    this.problems = problems;
-    this.responses = responses;
-  }
-
   @Override
   public void customise(OpenAPI document) {
+    String basePath = servlets.getContextPath().isEmpty() ? "/" : servlets.getContextPath();
     document.servers(List.of(new Server().url(basePath).description("This server")));
+    Components components = document.getComponents();
+    ModelConverters.getInstance(true)
+        .readAllAsResolvedSchema(problems.schema())
+        .referencedSchemas
+        .forEach(components::addSchemas);
+    components.setSchemas(new TreeMap<>(components.getSchemas()));
+    components.setHeaders(CommonHeaders.components());
+    components.setResponses(new TreeMap<>());
+    components.setExamples(new TreeMap<>());
+    errors.addUnknownOperations(components);
     document.setPaths(paths(document.getPaths()));
-    document.getPaths().forEach(VarveOpenApiCustomizer::finish);
-    addComponents(document);
-    document.getPaths().values().stream()
-        .flatMap(item -> item.readOperations().stream())
-        .forEach(operation -> ErrorResponses.moveToComponents(operation, document.getComponents()));
+    document
+        .getPaths()
+        .forEach(
+            (path, item) ->
+                item.readOperationsMap()
+                    .forEach((method, one) -> finish(path, method, one, components)));
     document.getTags().sort(Comparator.comparing(Tag::getName));
   }
 
@@ -118,29 +116,30 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
     return COUNTER.matcher(operation.getOperationId()).replaceFirst("");
   }
 
-  private static void finish(String path, PathItem item) {
-    boolean hasKey = path.endsWith("/{" + KEY_NAME + "}");
+  private void finish(
+      String path, PathItem.HttpMethod method, Operation operation, Components components) {
     boolean isBase64 = path.contains(BASE64_PATH);
-    item.readOperationsMap()
-        .forEach(
-            (method, operation) -> {
-              operation.setOperationId(id(operation));
-              if (operation.getParameters() != null) {
-                operation.getParameters().forEach(VarveOpenApiCustomizer::complete);
-              }
-              if (hasKey) {
-                parameters(operation).addFirst(isBase64 ? BASE64_KEY : KEY);
-              }
-              if (isBase64) {
-                toBase64(operation);
-              }
-              if (method == PathItem.HttpMethod.HEAD) {
-                toHead(operation);
-              }
-              linesAsBytes(operation);
-              operation.setResponses(sorted(operation.getResponses()));
-              operation.getResponses().values().forEach(VarveOpenApiCustomizer::addCommonHeaders);
-            });
+    boolean isHead = method == PathItem.HttpMethod.HEAD;
+    operation.setOperationId(id(operation));
+    if (operation.getParameters() != null) {
+      operation.getParameters().forEach(VarveOpenApiCustomizer::complete);
+    }
+    if (path.endsWith("/{" + KEY_NAME + "}")) {
+      operation.getParameters().addFirst(isBase64 ? BASE64_KEY : KEY);
+    }
+    if (isBase64) {
+      operation.setOperationId(operation.getOperationId() + "Base64");
+      operation.setSummary(operation.getSummary() + ", with the key in base64url");
+    }
+    if (isHead) {
+      toHead(operation);
+    }
+    linesAsBytes(operation);
+    operation.getResponses().values().forEach(CommonHeaders::complete);
+    errors.addTo(operation, components, isBase64, isHead);
+    ApiResponses sorted = new ApiResponses();
+    sorted.putAll(new TreeMap<>(operation.getResponses()));
+    operation.setResponses(sorted);
   }
 
   /**
@@ -184,25 +183,6 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
     }
   }
 
-  private static List<Parameter> parameters(Operation operation) {
-    if (operation.getParameters() == null) {
-      operation.setParameters(new ArrayList<>());
-    }
-    return operation.getParameters();
-  }
-
-  private static void toBase64(Operation operation) {
-    operation.setOperationId(operation.getOperationId() + "Base64");
-    operation.setSummary(operation.getSummary() + ", with the key in base64url");
-    // These paths can carry every key.
-    for (ApiResponse response : operation.getResponses().values()) {
-      MediaType body = problem(response);
-      if (body != null && body.getExamples().remove(ErrorCode.KEY_NOT_PATH_SAFE.name()) != null) {
-        response.setDescription(ErrorResponses.describe(codes(body)));
-      }
-    }
-  }
-
   /** Turns a copy of a GET operation into a HEAD operation, whose responses have no bodies. */
   private static void toHead(Operation operation) {
     operation.setOperationId(operation.getOperationId().replaceFirst("^get", "head"));
@@ -216,59 +196,5 @@ final class VarveOpenApiCustomizer implements OpenApiCustomizer {
         .description(description)
         .schema(new JsonSchema().types(Set.of("string")).minLength(1))
         .example(example);
-  }
-
-  private static ApiResponses sorted(ApiResponses responses) {
-    ApiResponses sorted = new ApiResponses();
-    sorted.putAll(new TreeMap<>(responses));
-    return sorted;
-  }
-
-  private static void addCommonHeaders(ApiResponse response) {
-    CommonHeaders.ALWAYS.forEach(name -> CommonHeaders.addTo(response, name));
-    response.setHeaders(new TreeMap<>(response.getHeaders()));
-  }
-
-  private void addComponents(OpenAPI document) {
-    Components components = document.getComponents();
-    ModelConverters.getInstance(true)
-        .readAllAsResolvedSchema(problems.schema())
-        .referencedSchemas
-        .forEach(components::addSchemas);
-    components.setSchemas(new TreeMap<>(components.getSchemas()));
-    components.setHeaders(CommonHeaders.components());
-    // Responses to requests that are no operation.
-    components.setResponses(new TreeMap<>(responses.forUnknownOperations()));
-    components.getResponses().values().forEach(VarveOpenApiCustomizer::addCommonHeaders);
-    components.setExamples(new TreeMap<>());
-    errors(document)
-        .forEach(
-            code ->
-                components.addExamples(
-                    code.name(),
-                    new Example().summary(code.title()).value(problems.example(code))));
-  }
-
-  /** Every error that a response of the document refers to. */
-  private static Set<ErrorCode> errors(OpenAPI document) {
-    return Stream.concat(
-            document.getPaths().values().stream()
-                .flatMap(item -> item.readOperations().stream())
-                .flatMap(operation -> operation.getResponses().values().stream()),
-            document.getComponents().getResponses().values().stream())
-        .map(VarveOpenApiCustomizer::problem)
-        .filter(Objects::nonNull)
-        .flatMap(body -> codes(body).stream())
-        .collect(Collectors.toCollection(() -> EnumSet.noneOf(ErrorCode.class)));
-  }
-
-  private static @Nullable MediaType problem(ApiResponse response) {
-    return response.getContent() == null
-        ? null
-        : response.getContent().get(ErrorResponses.PROBLEM_JSON);
-  }
-
-  private static List<ErrorCode> codes(MediaType problem) {
-    return problem.getExamples().keySet().stream().map(ErrorCode::valueOf).toList();
   }
 }

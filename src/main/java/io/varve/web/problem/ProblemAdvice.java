@@ -37,21 +37,15 @@ import org.springframework.web.servlet.HandlerMapping;
 /** Turns the exceptions of controllers and of the framework into problems. */
 @RestControllerAdvice
 @Order(Ordered.HIGHEST_PRECEDENCE)
-public final class ProblemAdvice {
+public record ProblemAdvice(ProblemWriter problems) {
   private static final int BAD_REQUEST = 400;
 
   /** The package of the classes that run the operations of the Actuator. */
   private static final String ACTUATOR = "org.springframework.boot.webmvc.actuate.";
 
-  private final ProblemWriter problems;
-
-  ProblemAdvice(ProblemWriter problems) {
-    this.problems = problems;
-  }
-
   @ExceptionHandler(Exception.class)
   public void handle(Exception e, HttpServletRequest request, HttpServletResponse response)
-      throws IOException, ServletException {
+      throws Exception {
     if (e instanceof ClientAbortException || e instanceof AsyncRequestNotUsableException) {
       return; // the client is gone
     }
@@ -59,7 +53,9 @@ public final class ProblemAdvice {
       if (response.getStatus() >= BAD_REQUEST && isConnectionFailure(e)) {
         return; // the server itself refuses a body that it cannot read, and closes the connection
       }
-      abortResponse(e);
+      // The server then closes the connection, so that no part of the response passes for the
+      // whole.
+      throw e;
     }
     if (e instanceof ErrorResponse framework) {
       // For instance Allow and Accept.
@@ -77,19 +73,6 @@ public final class ProblemAdvice {
       cause = cause.getCause();
     }
     return cause instanceof IOException;
-  }
-
-  /**
-   * Rethrows the failure. The server then closes the connection, so that the client cannot mistake
-   * a part of the response for the whole.
-   */
-  private static void abortResponse(Exception e) throws IOException, ServletException {
-    switch (e) {
-      case RuntimeException ours -> throw ours;
-      case IOException ours -> throw ours;
-      case ServletException ours -> throw ours;
-      default -> throw new ServletException(e);
-    }
   }
 
   private static StoreException translate(Exception e, HttpServletRequest request) {

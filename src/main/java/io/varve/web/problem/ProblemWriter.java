@@ -14,7 +14,6 @@ import io.varve.web.request.ApiFilter;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.Caller;
 import io.varve.web.request.RestCall;
-import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.HexFormat;
@@ -42,7 +41,7 @@ public record ProblemWriter(
 
   /** A filter that responds with the problem that a later filter throws. */
   public void rejectOnError(ApiRequest request, HttpServletResponse response, ApiFilter.Chain chain)
-      throws IOException, ServletException {
+      throws Exception {
     try {
       chain.proceed(response);
     } catch (StoreException e) {

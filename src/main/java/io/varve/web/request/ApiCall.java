@@ -84,13 +84,8 @@ public abstract class ApiCall implements RevisionHeaders.Target {
 
   public abstract InputStream body() throws IOException;
 
-  /** Reads the whole body, so that {@link #body} returns it again. */
-  public abstract byte[] bufferBody(BodyReader reader) throws IOException;
-
-  /** Reads a body within a limit. */
-  public interface BodyReader {
-    byte[] read(InputStream body) throws IOException;
-  }
+  /** Makes {@link #body} return these bytes, which were read from it, once more. */
+  public void restoreBody(byte[] bytes) {}
 
   /** Returns the path with the context path. */
   public String uri() {

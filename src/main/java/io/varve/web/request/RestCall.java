@@ -135,10 +135,8 @@ public final class RestCall extends ApiCall {
   }
 
   @Override
-  public byte[] bufferBody(BodyReader reader) throws IOException {
-    byte[] bytes = reader.read(body());
+  public void restoreBody(byte[] bytes) {
     ApiRequest.of(request).decorateBody(_ -> new ByteArrayInputStream(bytes));
-    return bytes;
   }
 
   @Override

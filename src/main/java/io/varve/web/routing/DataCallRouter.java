@@ -9,9 +9,7 @@ import io.varve.web.request.ApiCall;
 import io.varve.web.request.ApiFilter;
 import io.varve.web.request.ApiRequest;
 import io.varve.web.request.DataCall;
-import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -76,44 +74,32 @@ public final class DataCallRouter implements ApiFilter, SmartInitializingSinglet
   }
 
   private void add(RequestMappingInfo mapping, HandlerMethod handler) {
-    if (List.of(handler.getMethod().getParameterTypes()).contains(ApiCall.class)) {
+    RequestMethodsRequestCondition methods = mapping.getMethodsCondition();
+    Placement placement = Placement.of(handler);
+    boolean takesCall = List.of(handler.getMethod().getParameterTypes()).contains(ApiCall.class);
+    for (String pattern : mapping.getPatternValues()) {
       for (Opcode opcode : Opcode.values()) {
-        if (mapping.getPatternValues().contains(opcode.route())
-            && mapping
-                .getMethodsCondition()
-                .getMethods()
-                .contains(RequestMethod.valueOf(opcode.method()))) {
-          operations.put(
-              opcode, new DataRoute(opcode.route(), mapping, handler, bodies, responses));
+        if (takesCall
+            && pattern.equals(opcode.route())
+            && methods.getMethods().contains(RequestMethod.valueOf(opcode.method()))) {
+          operations.put(opcode, new DataRoute(pattern, mapping, handler, bodies, responses));
         }
       }
-    }
-    if (!handler.hasMethodAnnotation(DataCall.class)) {
-      Placement placement = Placement.of(handler);
-      if (!placement.equals(Placement.DEFAULT)) {
-        mapping
-            .getPatternValues()
-            .forEach(
-                pattern ->
-                    placed.add(
-                        new Placed(
-                            mapping.getMethodsCondition(),
-                            PathPatternParser.defaultInstance.parse(pattern),
-                            placement)));
-      }
-      return;
-    }
-    for (String pattern : mapping.getPatternValues()) {
-      var route = new DataRoute(pattern, mapping, handler, bodies, responses);
-      for (RequestMethod method : mapping.getMethodsCondition().getMethods()) {
-        routes.computeIfAbsent(method.name(), _ -> new PathTrie<>()).put(pattern, route);
+      if (handler.hasMethodAnnotation(DataCall.class)) {
+        var route = new DataRoute(pattern, mapping, handler, bodies, responses);
+        for (RequestMethod method : methods.getMethods()) {
+          routes.computeIfAbsent(method.name(), _ -> new PathTrie<>()).put(pattern, route);
+        }
+      } else if (!placement.equals(Placement.DEFAULT)) {
+        placed.add(
+            new Placed(methods, PathPatternParser.defaultInstance.parse(pattern), placement));
       }
     }
   }
 
   @Override
   public void filter(ApiRequest request, HttpServletResponse response, Chain chain)
-      throws IOException, ServletException {
+      throws Exception {
     DataRoute route = routeOf(request);
     if (route == null) {
       chain.proceed(response);

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Parameter;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
@@ -60,13 +59,17 @@ public final class DataRoute {
         Stream.of(handler.getMethod().getParameters())
             .map(parameter -> argument(handler, pattern, parameter, bodies))
             .toList();
-    this.consumesJson = hasJson(mapping.getConsumesCondition().getConsumableMediaTypes());
-    this.producesJson = hasJson(mapping.getProducesCondition().getProducibleMediaTypes());
+    this.consumesJson =
+        mapping
+            .getConsumesCondition()
+            .getConsumableMediaTypes()
+            .contains(MediaType.APPLICATION_JSON);
+    this.producesJson =
+        mapping
+            .getProducesCondition()
+            .getProducibleMediaTypes()
+            .contains(MediaType.APPLICATION_JSON);
     handler.getMethod().setAccessible(true);
-  }
-
-  private static boolean hasJson(Set<MediaType> types) {
-    return types.contains(MediaType.APPLICATION_JSON);
   }
 
   public Placement placement() {
@@ -86,12 +89,9 @@ public final class DataRoute {
     } else if (parameter.isAnnotationPresent(PathVariable.class) && segment > 0) {
       return call -> call.pathVariable(segment);
     }
-    throw unsupported(handler, "the parameter " + parameter.getName());
-  }
-
-  private static IllegalArgumentException unsupported(HandlerMethod handler, String what) {
-    return new IllegalArgumentException(
-        "The data call " + handler + " cannot have " + what + ". Remove it, or @DataCall.");
+    throw new IllegalArgumentException(
+        "The data call %s cannot have the parameter %s. Remove it, or @DataCall."
+            .formatted(handler, parameter.getName()));
   }
 
   /** Whether the request's media types match. Common types are recognized without parsing. */

@@ -56,8 +56,8 @@ final class EndpointInterceptor implements HandlerInterceptor, WebMvcConfigurer 
               NativeWebRequest request,
               @Nullable WebDataBinderFactory binders) {
             if (view != null) {
-              view.setRequestHandled(true);
-            } // as for a parameter with the response
+              view.setRequestHandled(true); // as for a parameter with the response
+            }
             return ApiRequest.of((HttpServletRequest) request.getNativeRequest()).call();
           }
         });

@@ -14,17 +14,13 @@ public record Placement(Node node, Forwarding forwarding) {
    */
   public static final Placement DEFAULT = new Placement(Node.LEADER, Forwarding.SEPARATE);
 
-  /** The placement of a data call that declares none. */
-  public static final Placement DATA_CALL = new Placement(Node.LEADER, Forwarding.SHARED);
-
   static Placement of(HandlerMethod handler) {
     ServedBy own = handler.getMethodAnnotation(ServedBy.class);
     ServedBy declared = own == null ? handler.getBeanType().getAnnotation(ServedBy.class) : own;
-    Placement usual = handler.hasMethodAnnotation(DataCall.class) ? DATA_CALL : DEFAULT;
-    return declared == null
-        ? usual
-        : new Placement(
-            declared.value(),
-            declared.forwarding() == Forwarding.SHARED ? usual.forwarding : declared.forwarding());
+    Forwarding forwarding = declared == null ? Forwarding.SHARED : declared.forwarding();
+    if (forwarding == Forwarding.SHARED && !handler.hasMethodAnnotation(DataCall.class)) {
+      forwarding = Forwarding.SEPARATE;
+    }
+    return new Placement(declared == null ? Node.LEADER : declared.value(), forwarding);
   }
 }

@@ -23,8 +23,7 @@ public final class CompleteResponseValve extends ValveBase {
 
   /** A filter that tells this valve when the rest of {@code chain} has returned normally. */
   public static void markCompletion(
-      ApiRequest request, HttpServletResponse response, ApiFilter.Chain chain)
-      throws ServletException, IOException {
+      ApiRequest request, HttpServletResponse response, ApiFilter.Chain chain) throws Exception {
     chain.proceed(response);
     request.setAttribute(COMPLETED, true);
   }

@@ -52,20 +52,14 @@ final class ProblemValve extends ErrorReportValve {
     }
   }
 
+  /** Returns the error for an invalid key in the path, or else the error for the status. */
   private StoreException problem(Request request, int status, @Nullable Throwable thrown) {
     StoreException problem = HttpStatuses.errorOf(status, thrown);
-    if (problem.code() != ErrorCode.MALFORMED_REQUEST) {
-      return problem;
-    }
-    StoreException ofPath = problemOfPath(request);
-    return ofPath == null ? problem : ofPath;
-  }
-
-  /** Returns the error for an invalid key in the path, or null if there is no such key. */
-  private @Nullable StoreException problemOfPath(Request request) {
     String uri = request.getRequestURI();
-    if (uri == null || !uri.startsWith(contextPath)) {
-      return null;
+    if (problem.code() != ErrorCode.MALFORMED_REQUEST
+        || uri == null
+        || !uri.startsWith(contextPath)) {
+      return problem;
     }
     String path = uri.substring(contextPath.length());
     try {
@@ -74,7 +68,7 @@ final class ProblemValve extends ErrorReportValve {
       } else if (KEY_IN_TRANSACTION.matcher(path).lookingAt()) {
         Key _ = KeyParser.fromTransactionPath(path);
       }
-      return null;
+      return problem;
     } catch (StoreException e) {
       return e;
     }

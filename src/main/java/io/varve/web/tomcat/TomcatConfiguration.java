@@ -19,24 +19,14 @@ import org.springframework.boot.web.server.WebServerFactoryCustomizer;
  * Configures Tomcat. Accepts paths that Tomcat would refuse, replaces its error page with problem
  * details, and sets limits that {@code server.tomcat} has no setting for.
  */
-public final class TomcatConfiguration
+public record TomcatConfiguration(
+    ProblemWriter problems, SecurityHeaders securityHeaders, Duration bodyTimeout)
     implements WebServerFactoryCustomizer<TomcatServletWebServerFactory> {
   private static final Logger log = LoggerFactory.getLogger(TomcatConfiguration.class);
   private static final String PASS_THROUGH = EncodedSolidusHandling.PASS_THROUGH.getValue();
 
   /** The maximum number of headers. A client and its proxies send about thirty. */
   private static final String MAX_HEADERS = "100";
-
-  private final ProblemWriter problems;
-  private final SecurityHeaders securityHeaders;
-  private final Duration bodyTimeout;
-
-  public TomcatConfiguration(
-      ProblemWriter problems, SecurityHeaders securityHeaders, Duration bodyTimeout) {
-    this.problems = problems;
-    this.securityHeaders = securityHeaders;
-    this.bodyTimeout = bodyTimeout;
-  }
 
   @Override
   public void customize(TomcatServletWebServerFactory server) {
@@ -52,10 +42,7 @@ public final class TomcatConfiguration
           host.getPipeline()
               .addValve(new ProblemValve(problems, securityHeaders, context.getPath()));
           // Outside of the valve for problems, since an error is a response too.
-          host.getParent().getPipeline().addValve(new DrainBodyValve(bodyTimeout));
-          // Inside of DrainBodyValve, which needs the response sent, and which a stop does not wait
-          // for.
-          host.getParent().getPipeline().addValve(new FlushResponseValve(context));
+          host.getParent().getPipeline().addValve(new ExchangeEndValve(context, bodyTimeout));
         });
   }
 

@@ -4,6 +4,7 @@ import jakarta.servlet.ServletException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import org.apache.catalina.Context;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
@@ -12,25 +13,41 @@ import org.apache.coyote.http11.AbstractHttp11Protocol;
 import org.apache.tomcat.util.net.ApplicationBufferHandler;
 
 /**
- * Discards the unread part of a request's body, for a bounded time, so that the client sees its
- * response before the connection ends.
+ * Ends each exchange. Sends the rest of the response, and makes a stopping server wait until that
+ * is done. Then discards the unread part of the body, for a bounded time, so that the client sees
+ * its response before the connection ends.
  */
-final class DrainBodyValve extends ValveBase {
+final class ExchangeEndValve extends ValveBase {
   /*
-   * The server does this too, up to a number of bytes but without a time limit. A client that is
+   * Spring Boot closes all connections once no request is in a servlet or counted as asynchronous.
+   * But Tomcat sends what it has buffered only after the servlet has returned, and that is all of a
+   * short response. So a write could be committed and lose its response. Here each request is counted
+   * as asynchronous until its response is sent; nothing but a stop reads that count.
+   *
+   * The server discards a body too, up to a number of bytes but without a time limit. A client that is
    * refused at once, for instance without a token, could go on for days. So what is left when this
    * valve is done stays unread, and the connection is closed.
    */
+  private final Context context;
   private final long timeoutNanos;
 
-  DrainBodyValve(Duration timeout) {
+  ExchangeEndValve(Context context, Duration timeout) {
     super(true);
+    this.context = context;
     this.timeoutNanos = timeout.toNanos();
   }
 
   @Override
   public void invoke(Request request, Response response) throws IOException, ServletException {
-    getNext().invoke(request, response);
+    context.incrementInProgressAsyncCount();
+    try {
+      getNext().invoke(request, response);
+      if (!request.isAsync()) {
+        response.finishResponse();
+      }
+    } finally {
+      context.decrementInProgressAsyncCount();
+    }
     org.apache.coyote.Request received = request.getCoyoteRequest();
     if (request.isAsync() || received.isFinished()) {
       return;

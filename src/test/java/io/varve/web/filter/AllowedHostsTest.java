@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests for {@link LoopbackHosts}. */
-final class LoopbackHostsTest {
+/** Tests for {@link AllowedHosts#isLoopback}. */
+final class AllowedHostsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -22,7 +22,7 @@ final class LoopbackHostsTest {
         "[::1]:8080"
       })
   void nameOfThisMachine_isLoopback(String host) {
-    assertThat(LoopbackHosts.isLoopback(host)).isTrue();
+    assertThat(AllowedHosts.isLoopback(host)).isTrue();
   }
 
   @ParameterizedTest
@@ -56,6 +56,6 @@ final class LoopbackHostsTest {
         "localhost\n"
       })
   void otherHostNames_areNotLoopback(String host) {
-    assertThat(LoopbackHosts.isLoopback(host)).isFalse();
+    assertThat(AllowedHosts.isLoopback(host)).isFalse();
   }
 }
