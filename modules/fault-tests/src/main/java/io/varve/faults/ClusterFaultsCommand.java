@@ -2,7 +2,6 @@ package io.varve.faults;
 
 import io.varve.faults.cluster.Cluster;
 import io.varve.faults.cluster.ClusterSetup;
-import io.varve.faults.cluster.ClusterSetup.Product;
 import io.varve.faults.cluster.EtcdWorkload;
 import io.varve.faults.cluster.Fault;
 import io.varve.faults.cluster.FaultReport;
@@ -113,8 +112,7 @@ final class ClusterFaultsCommand extends FaultCommand {
     try (Cluster cluster = new Cluster(directory, setup, plan.faults())) {
       cluster.start();
       try (Workload work = startClients(cluster, directory)) {
-        report =
-            new FaultRun(plan, cluster, work, FaultCommand::print).run((_, round) -> round.run());
+        report = new FaultRun(plan, cluster, work, FaultCommand::print).run();
       }
     }
     String page = report.toMarkdown("fault-tests.jar " + String.join(" ", arguments()));
@@ -132,11 +130,11 @@ final class ClusterFaultsCommand extends FaultCommand {
 
   private ClusterSetup setup() {
     require(nodes == 3 || nodes == 5, "--nodes must be 3 or 5.");
-    require(server.etcd == null || !usesTls, "--tls cannot be combined with --etcd.");
-    return server.etcd == null
-        ? new ClusterSetup(
-            Product.VARVE, java("-jar", existing(server.jar)), nodes, usesTls, usesEtcdApi)
-        : new ClusterSetup(Product.ETCD, List.of(existing(server.etcd)), nodes, false, usesEtcdApi);
+    boolean isEtcd = server.etcd != null;
+    require(!isEtcd || !usesTls, "--tls cannot be combined with --etcd.");
+    List<String> command =
+        isEtcd ? List.of(existing(server.etcd)) : java("-jar", existing(server.jar));
+    return new ClusterSetup(command, isEtcd, nodes, usesTls, usesEtcdApi);
   }
 
   private FaultRun.Plan plan() {

@@ -156,14 +156,14 @@ final class HistoriesCommand extends FaultCommand {
             seed);
     if (source.urls != null) {
       require(faults == null || faults.isEmpty(), "A running service gets no --faults.");
-      try (HistoryRun run = new HistoryRun(plan, runningNodes(), null, out)) {
+      try (HistoryRun run = new HistoryRun(plan, runningNodes(), out)) {
         return run.record(rounds);
       }
     }
     List<Fault> chosen = choose(faults, HistoryRun.faults(isCluster));
     ClusterSetup setup = ClusterSetup.varve(java("-jar", existing(source.jar)), isCluster ? 3 : 1);
     try (Cluster cluster = new Cluster(beginRun(), setup, chosen);
-        HistoryRun run = new HistoryRun(plan, cluster.apis(), null, out)) {
+        HistoryRun run = new HistoryRun(plan, cluster.apis(), out)) {
       cluster.start();
       return chosen.isEmpty()
           ? run.record(rounds)

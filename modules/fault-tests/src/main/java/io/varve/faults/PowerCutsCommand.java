@@ -69,7 +69,7 @@ final class PowerCutsCommand extends FaultCommand {
       require(Sandbox.canEnter(), "Power cuts need root on Linux.");
       return runInSandbox();
     }
-    PowerCutReport report = PowerCutRun.run(plan, beginRun(), FaultCommand::print);
+    PowerCutReport report = new PowerCutRun(plan, beginRun(), FaultCommand::print).run();
     System.out.print("\n" + report.toText());
     return report.isPass() ? 0 : 1;
   }

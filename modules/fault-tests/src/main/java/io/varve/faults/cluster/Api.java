@@ -88,12 +88,26 @@ public record Api(
     return JsonMapper.shared().readTree(json);
   }
 
+  /** Returns a put for {@code /v1/txn}. No run reaches its expiry. */
+  public static String putJson(String key, String value, boolean expires) {
+    return "{\"put\":{\"key\":\"%s\",\"value\":\"%s\"%s}}"
+        .formatted(key, value, expires ? ",\"ttl\":\"P365D\"" : "");
+  }
+
+  public static String deleteJson(String key) {
+    return "{\"delete\":{\"key\":\"" + key + "\"}}";
+  }
+
   public static boolean isSuccess(HttpResponse<?> response) {
     return response.statusCode() / 100 == 2;
   }
 
   public Api withTimeout(Duration other) {
     return new Api(client, node, token, other, observer);
+  }
+
+  public Api withObserver(Supplier<Consumer<HttpResponse<String>>> other) {
+    return new Api(client, node, token, timeout, other);
   }
 
   /** Sends a request, and returns the response whatever its status is. */
@@ -165,6 +179,12 @@ public record Api(
 
   public Optional<String> tryGet(String path) {
     return trySend(path, HttpRequest.newBuilder());
+  }
+
+  /** Returns the lines of a scan, if it is complete. */
+  public Optional<String> tryScan(String query) {
+    var request = HttpRequest.newBuilder().header("Accept", "application/x-ndjson");
+    return trySend("/v1/entries?" + query, request).filter(scan -> scan.contains("\"done\":true"));
   }
 
   public Optional<JsonNode> tryPost(String path, String json) {

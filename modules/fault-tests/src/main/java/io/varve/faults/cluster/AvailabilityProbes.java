@@ -40,7 +40,7 @@ final class AvailabilityProbes implements AutoCloseable {
         if (node.isRunning()) {
           requests.execute(() -> timed(() -> write(node)));
           if (tick % WRITES_PER_READ == 0) {
-            requests.execute(() -> timed(() -> cluster.database().read(node, TIMEOUT)));
+            requests.execute(() -> timed(() -> cluster.read(node.api(TIMEOUT))));
           }
         }
         Waits.sleep(WRITE_INTERVAL);
@@ -49,7 +49,7 @@ final class AvailabilityProbes implements AutoCloseable {
   }
 
   private void write(Node node) {
-    if (cluster.database().write(node, TIMEOUT)) {
+    if (cluster.write(node.api(TIMEOUT))) {
       writesOf(node).add(Waits.since(beganNanos));
     }
   }

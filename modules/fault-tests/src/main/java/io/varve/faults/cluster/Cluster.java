@@ -6,10 +6,12 @@ import io.varve.testing.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -27,12 +29,18 @@ public final class Cluster implements AutoCloseable {
 
   private static final int LOG_LINES = 8;
 
+  /** The value of a probe. It needs a packet that {@link Fault#MTU_LEADER} drops. */
+  private static final String PROBE_VALUE = "x".repeat(2000);
+
   private final List<Node> nodes = new ArrayList<>();
   private final @Nullable Network network;
   private final Map<Node, Disk> disks = new HashMap<>();
   private final HttpClient http;
   private final Database database;
   private final ChannelCredentials grpcCredentials;
+
+  /** Whether the probes use the JSON gateway of etcd's API. */
+  private final boolean usesGateway;
 
   /** A node that considers itself the leader of a term. */
   record Leader(Node node, long term) {}
@@ -47,25 +55,22 @@ public final class Cluster implements AutoCloseable {
     http = Api.newClient(keyStore == null ? null : keyStore.clientContext());
     grpcCredentials =
         keyStore == null ? InsecureChannelCredentials.create() : keyStore.grpcCredentials();
-    Map<Node, Integer> etcdPorts = new HashMap<>();
+    usesGateway = setup.isEtcd() || setup.usesEtcdApi();
     for (String id : ids) {
       List<Integer> ports = FreePorts.find(3);
       String host = network == null ? "127.0.0.1" : id;
       URI uri = URI.create((keyStore == null ? "http://" : "https://") + host + ":" + ports.get(0));
-      Node node = new Node(id, new Api(http, uri, ""), ports.get(1), home.resolve(id));
+      int etcdPort = ports.get(setup.isEtcd() ? 0 : 2);
+      Node node = new Node(id, new Api(http, uri, ""), ports.get(1), etcdPort, home.resolve(id));
       nodes.add(node);
-      if (setup.usesEtcdApi()) {
-        etcdPorts.put(node, ports.get(2));
-      }
       if (faults.stream().anyMatch(Fault::needsDisk)) {
         disks.put(node, new Disk(node.volume()));
       }
     }
     database =
-        switch (setup.product()) {
-          case VARVE -> new VarveDatabase(setup.server(), nodes, keyStore, etcdPorts);
-          case ETCD -> new EtcdDatabase(setup.server(), nodes);
-        };
+        setup.isEtcd()
+            ? new EtcdDatabase(setup.server(), nodes)
+            : new VarveDatabase(setup, nodes, keyStore);
   }
 
   /** Starts the nodes that have no process, and returns them without waiting. */
@@ -136,14 +141,32 @@ public final class Cluster implements AutoCloseable {
     return Waits.awaitResult("a leader", () -> leaderAmong(nodes));
   }
 
+  /** Writes the key of the probes through a node, and returns whether that was acknowledged. */
+  boolean write(Api node) {
+    String json =
+        usesGateway
+            ? "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(base64("probe"), base64(PROBE_VALUE))
+            : "{\"success\":[" + Api.putJson("probe", PROBE_VALUE, false) + "]}";
+    return node.tryPost(usesGateway ? "/v3/kv/put" : "/v1/txn", json).isPresent();
+  }
+
+  /** Reads that key linearizably, and returns whether the node responded well. */
+  boolean read(Api node) {
+    return usesGateway
+        ? node.tryPost("/v3/kv/range", "{\"key\":\"" + base64("probe") + "\"}").isPresent()
+        : node.tryGet("/v1/kv/probe").isPresent();
+  }
+
+  private static String base64(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+  }
+
   /** Returns whether every node is ready, and serves a write and a read. */
   private boolean isWhole() {
     return nodes.stream().allMatch(database::isReady)
         && nodes.stream()
-            .allMatch(
-                node ->
-                    database.write(node, Database.STATUS_TIMEOUT)
-                        && database.read(node, Database.STATUS_TIMEOUT));
+            .map(node -> node.api(Database.STATUS_TIMEOUT))
+            .allMatch(api -> write(api) && read(api));
   }
 
   /** Waits until {@link #isWhole}; throws {@link IllegalStateException} if a node ends instead. */
@@ -153,7 +176,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   /** Returns the status of each node and the end of its log, in several lines. */
-  String describe() {
+  public String describe() {
     List<String> lines = new ArrayList<>();
     for (Node node : nodes) {
       lines.add(node.id() + ": " + database.status(node).map(Object::toString).orElse("no status"));

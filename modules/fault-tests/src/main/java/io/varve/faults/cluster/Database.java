@@ -14,14 +14,8 @@ interface Database {
   /** The limit for requests that change the leader or the members. */
   Duration ADMIN_TIMEOUT = Duration.ofSeconds(60);
 
-  /** The value of a probe. It needs a packet that {@link Fault#MTU_LEADER} drops. */
-  String PROBE_VALUE = "x".repeat(2000);
-
   /** Returns the command that starts a node. */
   List<String> command(Node node);
-
-  /** Returns the port of etcd's gRPC API, in a run that uses it. */
-  int etcdPort(Node node);
 
   /** Returns the term of a node that considers itself the leader; otherwise nothing. */
   OptionalLong termAsLeader(Node node);
@@ -32,18 +26,12 @@ interface Database {
   /** Returns whether a node reports that it is ready for clients. */
   boolean isReady(Node node);
 
-  /** Writes {@link #PROBE_VALUE} through a node, and returns whether that was acknowledged. */
-  boolean write(Node node, Duration timeout);
-
-  /** Reads the key of {@link #write} linearizably, and returns whether the node responded well. */
-  boolean read(Node node, Duration timeout);
-
   /** Asks the leader to transfer its leadership; a refusal is ignored. */
   void transfer(Node leader, Node successor);
 
   /** Does what an operator does before starting a node that has lost its data. */
-  void beforeEmptyStart(Node empty, Node member);
+  default void beforeEmptyStart(Node empty, Node member) {}
 
   /** Does what an operator does after starting a node that has lost its data. */
-  void afterEmptyStart(Node empty, Node member);
+  default void afterEmptyStart(Node empty, Node member) {}
 }

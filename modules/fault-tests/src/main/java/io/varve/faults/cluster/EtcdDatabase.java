@@ -1,11 +1,8 @@
 package io.varve.faults.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -15,8 +12,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Starts the nodes of an etcd cluster with default settings, and calls their JSON gateway. */
 final class EtcdDatabase implements Database {
-  static final String KEY = "\"key\":\"" + base64("probe") + "\"";
-  static final String WRITE = "{" + KEY + ",\"value\":\"" + base64(PROBE_VALUE) + "\"}";
 
   private final List<String> server;
   private final List<Node> nodes;
@@ -26,10 +21,6 @@ final class EtcdDatabase implements Database {
   EtcdDatabase(List<String> server, List<Node> nodes) {
     this.server = server;
     this.nodes = nodes;
-  }
-
-  private static String base64(String text) {
-    return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
   }
 
   private static String peerUrl(Node node) {
@@ -46,16 +37,11 @@ final class EtcdDatabase implements Database {
     command.add("--data-dir=" + node.dataDirectory());
     command.add("--listen-client-urls=" + listen + node.httpPort());
     command.add("--advertise-client-urls=http://" + node.api().node().getAuthority());
-    command.add("--listen-peer-urls=" + listen + node.peerPort());
+    command.add("--listen-peer-urls=" + listen + node.peerPort);
     command.add("--initial-advertise-peer-urls=" + peerUrl(node));
     command.add("--initial-cluster=" + members);
     command.add("--initial-cluster-state=" + (replaced.contains(node) ? "existing" : "new"));
     return command;
-  }
-
-  @Override
-  public int etcdPort(Node node) {
-    return node.httpPort();
   }
 
   @Override
@@ -74,16 +60,6 @@ final class EtcdDatabase implements Database {
   @Override
   public boolean isReady(Node node) {
     return node.api(STATUS_TIMEOUT).tryGet("/health").isPresent();
-  }
-
-  @Override
-  public boolean write(Node node, Duration timeout) {
-    return node.api(timeout).tryPost("/v3/kv/put", WRITE).isPresent();
-  }
-
-  @Override
-  public boolean read(Node node, Duration timeout) {
-    return node.api(timeout).tryPost("/v3/kv/range", "{" + KEY + "}").isPresent();
   }
 
   @Override
@@ -120,7 +96,4 @@ final class EtcdDatabase implements Database {
   private boolean changeMembers(Node asked, String change, String json) {
     return asked.api(ADMIN_TIMEOUT).tryPost("/v3/cluster/member/" + change, json).isPresent();
   }
-
-  @Override
-  public void afterEmptyStart(Node empty, Node member) {}
 }

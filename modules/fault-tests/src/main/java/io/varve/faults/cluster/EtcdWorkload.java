@@ -6,9 +6,14 @@ import static io.varve.faults.histories.etcd.EtcdCalls.list;
 import static io.varve.faults.histories.etcd.EtcdCalls.txn;
 import static io.varve.faults.histories.etcd.EtcdCalls.unchanged;
 
+import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
 import io.varve.etcd.api.KVGrpc;
 import io.varve.etcd.api.KeyValue;
 import io.varve.etcd.api.LeaseGrantRequest;
@@ -22,13 +27,16 @@ import io.varve.etcd.api.TxnResponse;
 import io.varve.faults.histories.etcd.EtcdCalls;
 import io.varve.faults.histories.etcd.EtcdHistory;
 import io.varve.faults.histories.etcd.EtcdWatcher;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
@@ -59,7 +67,8 @@ public final class EtcdWorkload extends Workload {
           Status.Code.NOT_FOUND);
 
   private final List<Node> nodes;
-  private final EtcdChannels channels;
+  private final ChannelCredentials credentials;
+  private final Map<InetSocketAddress, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final Duration meanPause;
   private final EtcdCalls calls = new EtcdCalls();
   private final EtcdHistory history = new EtcdHistory();
@@ -80,7 +89,7 @@ public final class EtcdWorkload extends Workload {
   /** Starts the clients, whose callers together take at most {@code pace} steps per second. */
   public EtcdWorkload(Cluster cluster, int pace, SplittableRandom random) {
     nodes = cluster.nodes();
-    channels = new EtcdChannels(cluster.database(), cluster.grpcCredentials());
+    credentials = cluster.grpcCredentials();
     meanPause = Duration.ofSeconds((long) CALLERS_PER_NODE * nodes.size()).dividedBy(pace);
     long first = awaitList(nodes.getFirst(), ALL).getHeader().getRevision();
     for (Node node : nodes) {
@@ -113,7 +122,7 @@ public final class EtcdWorkload extends Workload {
           while (!Thread.currentThread().isInterrupted()) {
             attempt(
                 () -> {
-                  watcher.follow(channels.to(anyNode(random)));
+                  watcher.follow(channelTo(anyNode(random)));
                   Thread.sleep(meanPause);
                 });
           }
@@ -138,6 +147,18 @@ public final class EtcdWorkload extends Workload {
 
   private Node anyNode(SplittableRandom random) {
     return nodes.get(random.nextInt(nodes.size()));
+  }
+
+  /** Returns a channel that never retries a call. A failed one would back off, and is replaced. */
+  private synchronized Channel channelTo(Node node) {
+    var address = new InetSocketAddress(node.host(), node.etcdPort);
+    ManagedChannel channel = channels.get(address);
+    if (channel != null && channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+      channel.shutdownNow();
+      channels.remove(address);
+    }
+    return channels.computeIfAbsent(
+        address, _ -> NettyChannelBuilder.forAddress(address, credentials).disableRetry().build());
   }
 
   private void read(Node node, SplittableRandom random) {
@@ -182,7 +203,7 @@ public final class EtcdWorkload extends Workload {
   private Optional<TxnResponse> call(Node node, TxnRequest.Builder builder, Duration timeout) {
     TxnRequest request = builder.build();
     boolean mayWrite = request.getSuccess(0).hasRequestPut();
-    var kv = KVGrpc.newBlockingStub(channels.to(node)).withDeadlineAfter(timeout);
+    var kv = KVGrpc.newBlockingStub(channelTo(node)).withDeadlineAfter(timeout);
     long sentNanos = System.nanoTime();
     TxnResponse response = null;
     try {
@@ -217,7 +238,7 @@ public final class EtcdWorkload extends Workload {
   }
 
   private LeaseGrantResponse grant(Node node, int ttlSeconds) {
-    var stub = LeaseGrpc.newBlockingStub(channels.to(node)).withDeadlineAfter(TIMEOUT);
+    var stub = LeaseGrpc.newBlockingStub(channelTo(node)).withDeadlineAfter(TIMEOUT);
     long sentNanos = System.nanoTime();
     var lease = stub.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build());
     history.add(
@@ -229,7 +250,7 @@ public final class EtcdWorkload extends Workload {
   /** Renews a lease, and returns whether it may still exist. */
   private boolean keepAlive(Node node, long lease) throws InterruptedException, StatusException {
     var stream =
-        LeaseGrpc.newBlockingV2Stub(channels.to(node)).withDeadlineAfter(TIMEOUT).leaseKeepAlive();
+        LeaseGrpc.newBlockingV2Stub(channelTo(node)).withDeadlineAfter(TIMEOUT).leaseKeepAlive();
     try {
       long sentNanos = System.nanoTime();
       stream.write(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
@@ -302,6 +323,6 @@ public final class EtcdWorkload extends Workload {
     stopClients();
     watching.shutdownNow();
     watching.close();
-    channels.close();
+    channels.values().forEach(ManagedChannel::shutdownNow);
   }
 }

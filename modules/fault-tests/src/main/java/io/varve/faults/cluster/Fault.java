@@ -9,44 +9,44 @@ import java.util.Locale;
  * it.
  */
 public enum Fault {
-  NONE(Layer.PROCESS, Victim.LEADER, Serving.ALL),
-  KILL_LEADER(Layer.PROCESS, Victim.LEADER, Serving.OTHERS),
-  KILL_FOLLOWER(Layer.PROCESS, Victim.FOLLOWER, Serving.OTHERS),
-  KILL_ALL(Layer.PROCESS, Victim.LEADER, Serving.NONE),
-  STOP_LEADER(Layer.PROCESS, Victim.LEADER, Serving.OTHERS),
-  PAUSE_LEADER(Layer.PROCESS, Victim.LEADER, Serving.OTHERS),
-  PAUSE_FOLLOWER(Layer.PROCESS, Victim.FOLLOWER, Serving.OTHERS),
-  FAIL_LEADER_WRITES(Layer.PROCESS, Victim.LEADER, Serving.OTHERS),
-  FAIL_FOLLOWER_WRITES(Layer.PROCESS, Victim.FOLLOWER, Serving.OTHERS),
-  REPLACE_LEADER(Layer.PROCESS, Victim.LEADER, Serving.OTHERS),
-  REPLACE_FOLLOWER(Layer.PROCESS, Victim.FOLLOWER, Serving.OTHERS),
-  TRANSFERS(Layer.PROCESS, Victim.LEADER, Serving.ALL),
-  CUT_LEADER(Layer.NETWORK, Victim.LEADER, Serving.OTHERS),
-  CUT_FOLLOWER(Layer.NETWORK, Victim.FOLLOWER, Serving.OTHERS),
-  CUT_ALL(Layer.NETWORK, Victim.LEADER, Serving.NONE),
-  DEAF_LEADER(Layer.NETWORK, Victim.LEADER, Serving.OTHERS),
-  DEAF_FOLLOWER(Layer.NETWORK, Victim.FOLLOWER, Serving.OTHERS),
-  MUTE_LEADER(Layer.NETWORK, Victim.LEADER, Serving.OTHERS),
-  BRIDGE(Layer.NETWORK, Victim.FOLLOWER, Serving.OTHERS),
-  HTTP_CUT(Layer.NETWORK, Victim.LEADER, Serving.VICTIM),
-  LOSS(Layer.NETWORK, Victim.LEADER, Serving.NONE),
-  MTU_LEADER(Layer.NETWORK, Victim.LEADER, Serving.OTHERS),
-  MTU_FOLLOWER(Layer.NETWORK, Victim.FOLLOWER, Serving.OTHERS),
-  MOVE_LEADER(Layer.NETWORK, Victim.LEADER, Serving.OTHERS),
-  MOVE_FOLLOWER(Layer.NETWORK, Victim.FOLLOWER, Serving.OTHERS),
-  FLAP(Layer.NETWORK, Victim.LEADER, Serving.NONE),
-  QUIET_CUT(Layer.NETWORK, Victim.LEADER, Serving.OTHERS),
-  QUIET_PAUSE_CUT(Layer.NETWORK, Victim.LEADER, Serving.OTHERS),
-  STALL_LEADER_DISK(Layer.DISK, Victim.LEADER, Serving.OTHERS),
-  STALL_FOLLOWER_DISK(Layer.DISK, Victim.FOLLOWER, Serving.OTHERS),
-  FREEZE_LEADER_DISK(Layer.DISK, Victim.LEADER, Serving.OTHERS),
-  SLOW_LEADER_DISK(Layer.DISK, Victim.LEADER, Serving.NONE),
-  FILL_LEADER_DISK(Layer.DISK, Victim.LEADER, Serving.OTHERS),
-  KILL(Layer.STANDALONE, Victim.LEADER, Serving.NONE),
-  PAUSE(Layer.STANDALONE, Victim.LEADER, Serving.NONE),
-  FLUSH(Layer.STORE, Victim.LEADER, Serving.ALL),
-  PRUNE(Layer.STORE, Victim.LEADER, Serving.ALL),
-  RESTORE(Layer.STORE, Victim.LEADER, Serving.ALL);
+  NONE(Layer.PROCESS, Serving.ALL),
+  KILL_LEADER(Layer.PROCESS, Serving.OTHERS),
+  KILL_FOLLOWER(Layer.PROCESS, Serving.OTHERS),
+  KILL_ALL(Layer.PROCESS, Serving.NONE),
+  STOP_LEADER(Layer.PROCESS, Serving.OTHERS),
+  PAUSE_LEADER(Layer.PROCESS, Serving.OTHERS),
+  PAUSE_FOLLOWER(Layer.PROCESS, Serving.OTHERS),
+  FAIL_LEADER_WRITES(Layer.PROCESS, Serving.OTHERS),
+  FAIL_FOLLOWER_WRITES(Layer.PROCESS, Serving.OTHERS),
+  REPLACE_LEADER(Layer.PROCESS, Serving.OTHERS),
+  REPLACE_FOLLOWER(Layer.PROCESS, Serving.OTHERS),
+  TRANSFERS(Layer.PROCESS, Serving.ALL),
+  CUT_LEADER(Layer.NETWORK, Serving.OTHERS),
+  CUT_FOLLOWER(Layer.NETWORK, Serving.OTHERS),
+  CUT_ALL(Layer.NETWORK, Serving.NONE),
+  DEAF_LEADER(Layer.NETWORK, Serving.OTHERS),
+  DEAF_FOLLOWER(Layer.NETWORK, Serving.OTHERS),
+  MUTE_LEADER(Layer.NETWORK, Serving.OTHERS),
+  BRIDGE(Layer.NETWORK, Serving.OTHERS),
+  HTTP_CUT(Layer.NETWORK, Serving.VICTIM),
+  LOSS(Layer.NETWORK, Serving.NONE),
+  MTU_LEADER(Layer.NETWORK, Serving.OTHERS),
+  MTU_FOLLOWER(Layer.NETWORK, Serving.OTHERS),
+  MOVE_LEADER(Layer.NETWORK, Serving.OTHERS),
+  MOVE_FOLLOWER(Layer.NETWORK, Serving.OTHERS),
+  FLAP(Layer.NETWORK, Serving.NONE),
+  QUIET_CUT(Layer.NETWORK, Serving.OTHERS),
+  QUIET_PAUSE_CUT(Layer.NETWORK, Serving.OTHERS),
+  STALL_LEADER_DISK(Layer.DISK, Serving.OTHERS),
+  STALL_FOLLOWER_DISK(Layer.DISK, Serving.OTHERS),
+  FREEZE_LEADER_DISK(Layer.DISK, Serving.OTHERS),
+  SLOW_LEADER_DISK(Layer.DISK, Serving.NONE),
+  FILL_LEADER_DISK(Layer.DISK, Serving.OTHERS),
+  KILL(Layer.STANDALONE, Serving.NONE),
+  PAUSE(Layer.STANDALONE, Serving.NONE),
+  FLUSH(Layer.STORE, Serving.ALL),
+  PRUNE(Layer.STORE, Serving.ALL),
+  RESTORE(Layer.STORE, Serving.ALL);
 
   private enum Layer {
     PROCESS,
@@ -58,11 +58,6 @@ public enum Fault {
     STORE
   }
 
-  private enum Victim {
-    LEADER,
-    FOLLOWER
-  }
-
   /** The nodes that must accept writes while the fault lasts. */
   private enum Serving {
     ALL,
@@ -72,12 +67,10 @@ public enum Fault {
   }
 
   private final Layer layer;
-  private final Victim victim;
   private final Serving serving;
 
-  Fault(Layer layer, Victim victim, Serving serving) {
+  Fault(Layer layer, Serving serving) {
     this.layer = layer;
-    this.victim = victim;
     this.serving = serving;
   }
 
@@ -99,7 +92,7 @@ public enum Fault {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** Returns whether the fault happens in a {@link QuietPhase}. */
+  /** Returns whether the fault happens while clients only read. */
   public boolean isQuiet() {
     return this == QUIET_CUT || this == QUIET_PAUSE_CUT;
   }
@@ -108,8 +101,8 @@ public enum Fault {
     return layer == Layer.DISK;
   }
 
-  boolean hitsLeader() {
-    return victim == Victim.LEADER;
+  boolean hitsFollower() {
+    return this == BRIDGE || name().contains("FOLLOWER");
   }
 
   /** Returns the nodes that must accept writes while this fault of a node lasts. */

@@ -1,6 +1,5 @@
 package io.varve.faults.cluster;
 
-import io.varve.faults.cluster.Cluster.Leader;
 import io.varve.faults.cluster.FaultReport.Round;
 import java.io.IOException;
 import java.time.Duration;
@@ -8,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -19,12 +19,11 @@ public final class FaultRun {
    * What a run does.
    *
    * @param faults one for each round
-   * @param hold gives the time for which the next fault lasts
+   * @param hold how long a fault lasts
    * @param giveUp how much longer a fault lasts while the sound nodes accept no writes, before it
-   *     counts as an outage; null if the run does not measure availability
+   *     counts as an outage
    */
-  public record Plan(
-      List<Fault> faults, Supplier<Duration> hold, @Nullable Duration giveUp, long seed) {
+  public record Plan(List<Fault> faults, Duration hold, Duration giveUp, long seed) {
 
     /** Returns a plan in which each fault happens once, in random order, before any repeats. */
     public static Plan shuffled(
@@ -35,21 +34,24 @@ public final class FaultRun {
         all.addAll(faults);
         Collections.shuffle(all.subList(all.size() - faults.size(), all.size()), random);
       }
-      return new Plan(all.subList(0, rounds), () -> hold, giveUp, seed);
+      return new Plan(all.subList(0, rounds), hold, giveUp, seed);
     }
   }
 
-  /** Surrounds each round, so that a recorder can note the fault or perform the fault itself. */
-  public interface Wrapper {
-    void run(Fault fault, Nemesis.Action round) throws IOException;
-  }
+  /** Longer than the leader's lease, and shorter than most election timeouts. */
+  private static final Duration HICCUP = Duration.ofSeconds(1);
+
+  /** Long enough for a request to reach a node that may not respond yet. */
+  private static final Duration DELIVERY = Duration.ofMillis(150);
+
+  private static final Duration SETTLING = Duration.ofSeconds(1);
+  private static final int QUIET_READS = 8;
 
   private final Plan plan;
   private final Cluster cluster;
   private final @Nullable Workload work;
   private final Consumer<String> progress;
   private final SplittableRandom random;
-  private final List<Round> rounds = new ArrayList<>();
   private final List<String> wrong = new ArrayList<>();
   private final List<String> outages = new ArrayList<>();
 
@@ -70,19 +72,15 @@ public final class FaultRun {
   }
 
   /** Runs until the last round, or until the cluster does not recover. */
-  public FaultReport run(Wrapper wrapper) throws IOException {
+  public FaultReport run() throws IOException {
     long beganNanos = System.nanoTime();
+    List<Round> rounds = new ArrayList<>();
     try {
-      for (int i = 0; i < plan.faults.size(); i++) {
-        Fault fault = plan.faults.get(i);
-        stage = "Round " + (i + 1) + ", " + fault;
+      for (Fault fault : plan.faults) {
+        stage = "Round " + (rounds.size() + 1) + ", " + fault;
         progress.accept(stage);
-        wrapper.run(
-            fault,
-            () -> {
-              rounds.add(fault.isQuiet() ? runQuietRound(fault) : runRound(fault));
-              progress.accept(stage + ": " + rounds.getLast().summary());
-            });
+        rounds.add(
+            fault.isQuiet() ? runQuietRound(fault, Objects.requireNonNull(work)) : runRound(fault));
         collectWrong();
       }
       stage = "Final check";
@@ -99,75 +97,74 @@ public final class FaultRun {
   }
 
   private Round runRound(Fault fault) throws IOException {
-    Leader before = cluster.awaitLeader();
-    Nemesis nemesis = inject(fault, before.node());
-    if (plan.giveUp == null) {
-      Waits.sleep(plan.hold.get());
-      return repair(fault, nemesis, before, null, null);
-    }
+    Nemesis nemesis = inject(fault);
+    List<Node> sound = nemesis.soundNodes();
     try (AvailabilityProbes probes = new AvailabilityProbes(cluster)) {
-      Waits.sleep(plan.hold.get());
-      return repair(fault, nemesis, before, awaitWrites(probes, nemesis.soundNodes()), probes);
-    }
-  }
-
-  private @Nullable Duration awaitWrites(AvailabilityProbes probes, List<Node> sound) {
-    List<Duration> back = new ArrayList<>();
-    if (!sound.isEmpty()
-        && !Waits.holdsWithin(
-            Objects.requireNonNull(plan.giveUp),
-            () -> probes.writesBack(sound).map(back::add).isPresent())) {
-      failWithoutWrites(sound);
-    }
-    return back.isEmpty() ? null : back.getFirst();
-  }
-
-  private Round runQuietRound(Fault fault) throws IOException {
-    try (QuietPhase quiet = new QuietPhase(cluster, Objects.requireNonNull(work))) {
-      quiet.hiccup(cluster.awaitLeader().node());
-      Leader before = cluster.awaitLeader();
-      Nemesis nemesis = inject(fault, before.node());
+      Waits.sleep(plan.hold);
       Duration writesBack =
-          quiet.writeOnce(nemesis.soundNodes(), Objects.requireNonNull(plan.giveUp)).orElse(null);
-      if (writesBack == null) {
-        failWithoutWrites(nemesis.soundNodes());
-      }
-      quiet.readAt(before.node());
-      return repair(fault, nemesis, before, writesBack, null);
+          sound.isEmpty() ? null : awaitWrites(sound, () -> probes.writesBack(sound));
+      return nemesis.repair(writesBack, probes::finish);
     }
   }
 
-  private Nemesis inject(Fault fault, Node leader) throws IOException {
-    Nemesis nemesis = new Nemesis(cluster, fault, leader, random.split());
-    nemesis.inject();
-    progress.accept(
-        stage + ": injected; leader " + leader.id() + ", sound " + idsOf(nemesis.soundNodes()));
-    return nemesis;
+  /**
+   * Lets clients only read, to expose stale reads that any write would hide. A leader that has
+   * confirmed its leadership once for its commit index might never confirm it again. So the
+   * followers are silent for a moment, which makes a read ask for that confirmation. Then the
+   * leader is cut off, its successor acknowledges a single write, and the old leader is asked for
+   * it.
+   */
+  private Round runQuietRound(Fault fault, Workload clients) throws IOException {
+    clients.writing.writeLock().lock();
+    try {
+      hiccup(cluster.awaitLeader().node(), clients);
+      Nemesis nemesis = inject(fault);
+      List<Node> sound = nemesis.soundNodes();
+      long beganNanos = System.nanoTime();
+      Duration writesBack =
+          awaitWrites(
+              sound,
+              () ->
+                  cluster
+                      .leaderAmong(sound)
+                      .filter(successor -> clients.writeAt(successor.node()))
+                      .map(_ -> Waits.since(beganNanos)));
+      for (int i = 0; i < QUIET_READS; i++) {
+        Thread.startVirtualThread(() -> clients.readAt(nemesis.victim()));
+      }
+      Waits.sleep(DELIVERY);
+      nemesis.victim().resume(); // if it was paused, the reads are the first thing that it sees
+      Waits.sleep(SETTLING);
+      return nemesis.repair(writesBack, () -> null);
+    } finally {
+      clients.writing.writeLock().unlock();
+    }
   }
 
-  private static List<String> idsOf(List<Node> nodes) {
-    return nodes.stream().map(Node::id).toList();
+  /** Pauses all followers for a moment, during which the leader gets a read. */
+  private void hiccup(Node leader, Workload clients) throws IOException {
+    Waits.sleep(SETTLING);
+    for (Node follower : cluster.allBut(leader)) {
+      follower.pause();
+    }
+    Waits.sleep(HICCUP);
+    Thread.startVirtualThread(() -> clients.readAt(leader));
+    Waits.sleep(DELIVERY);
+    cluster.heal();
+    Waits.sleep(SETTLING);
   }
 
-  private Round repair(
-      Fault fault,
-      Nemesis nemesis,
-      Leader before,
-      @Nullable Duration writesBack,
-      @Nullable AvailabilityProbes probes)
-      throws IOException {
-    nemesis.finish();
-    long beganNanos = System.nanoTime();
-    Duration start = nemesis.repair();
-    cluster.awaitWhole();
-    Duration allServe = Waits.since(beganNanos);
-    long terms = cluster.awaitLeader().term() - before.term();
-    return new Round(
-        fault, writesBack, allServe, start, probes == null ? null : probes.finish(), terms);
+  private Nemesis inject(Fault fault) throws IOException {
+    return new Nemesis(
+        cluster, fault, random.split(), line -> progress.accept(stage + ": " + line));
   }
 
-  private void failWithoutWrites(List<Node> sound) {
-    failWithOutage("writes did not come back on all of " + idsOf(sound) + ".");
+  private @Nullable Duration awaitWrites(List<Node> sound, Supplier<Optional<Duration>> back) {
+    Optional<Duration> time = Waits.resultWithin(plan.giveUp, back);
+    if (time.isEmpty()) {
+      failWithOutage("writes did not come back on all of " + Node.idsOf(sound) + ".");
+    }
+    return time.orElse(null);
   }
 
   /** The message may be all that is left of a run in CI, so it describes the nodes. */

@@ -1,22 +1,29 @@
 package io.varve.faults.cluster;
 
+import io.varve.faults.cluster.Cluster.Leader;
+import io.varve.faults.cluster.FaultReport.Round;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Injects one fault into a cluster, and repairs it. Not thread-safe. */
 public final class Nemesis {
   private static final String ALL_PACKETS = "";
   private static final String LARGE_PACKETS = "meta length > 1000";
   private static final String EVERY_FIFTH_PACKET = "numgen random mod 100 < 20";
-  private static final long FILE_LIMIT_BYTES = 4096;
+  private static final String FILE_LIMIT_BYTES = "4096";
 
   private final Cluster cluster;
   private final Fault fault;
   private final SplittableRandom random;
+  private final Consumer<String> progress;
+  private final Leader before;
   private final Node leader;
   private final Node victim;
   private final List<Node> others;
@@ -27,18 +34,29 @@ public final class Nemesis {
   private volatile boolean isOver;
 
   /** A step that changes the cluster. */
-  public interface Action {
+  private interface Action {
     void run() throws IOException;
   }
 
-  /** Chooses the victim of a fault that is not injected yet. */
-  Nemesis(Cluster cluster, Fault fault, Node leader, SplittableRandom random) {
+  /**
+   * Injects the fault, which lasts until {@link #repair}. {@code progress} gets a line for both.
+   */
+  public Nemesis(Cluster cluster, Fault fault, SplittableRandom random, Consumer<String> progress)
+      throws IOException {
     this.cluster = cluster;
     this.fault = fault;
     this.random = random;
-    this.leader = leader;
-    victim = fault.hitsLeader() ? leader : anyOf(cluster.allBut(leader));
+    this.progress = progress;
+    before = cluster.awaitLeader();
+    leader = before.node();
+    victim = fault.hitsFollower() ? anyOf(cluster.allBut(leader)) : leader;
     others = cluster.allBut(victim);
+    inject();
+    progress.accept("injected; leader " + leader.id() + ", sound " + Node.idsOf(soundNodes()));
+  }
+
+  Node victim() {
+    return victim;
   }
 
   /** Returns the nodes that must accept writes while the fault lasts. */
@@ -46,8 +64,7 @@ public final class Nemesis {
     return fault.soundNodes(cluster, victim);
   }
 
-  /** Injects the fault, which lasts until {@link #repair}. */
-  void inject() throws IOException {
+  private void inject() throws IOException {
     switch (fault) {
       case NONE -> {}
       case FLUSH, PRUNE, RESTORE ->
@@ -82,37 +99,41 @@ public final class Nemesis {
     }
   }
 
-  /** Stops a fault that comes and goes; its current step is finished first. */
-  void finish() {
+  /** Repairs the fault, waits until all nodes serve, and adds that to the figures of the caller. */
+  public Round repair(@Nullable Duration writesBack, Supplier<@Nullable Duration> longestWait)
+      throws IOException {
     isOver = true;
     repetition.join();
+    long beganNanos = System.nanoTime();
+    cluster.heal();
+    Duration start = restart();
+    cluster.awaitWhole();
+    Duration allServe = Waits.since(beganNanos);
+    long terms = cluster.awaitLeader().term() - before.term();
+    Round round = new Round(fault, writesBack, allServe, start, longestWait.get(), terms);
+    progress.accept(round.summary());
+    return round;
   }
 
-  /** Repairs the fault, and returns how much of that time it took processes to start. */
-  Duration repair() throws IOException {
-    finish();
-    cluster.heal();
+  /** Brings the victim back, and returns how long it took processes to start. */
+  private Duration restart() throws IOException {
     switch (fault) {
       case MOVE_LEADER, MOVE_FOLLOWER -> cluster.network().move(victim.id());
       case FAIL_LEADER_WRITES, FAIL_FOLLOWER_WRITES -> {
         if (victim.isAlive()) {
-          victim.limitFiles(null);
+          victim.limitFiles("unlimited");
         }
       }
       case REPLACE_LEADER, REPLACE_FOLLOWER -> {
-        return replace();
+        Node member = anyOf(others);
+        cluster.database().beforeEmptyStart(victim, member);
+        Duration start = cluster.restartEnded();
+        cluster.database().afterEmptyStart(victim, member);
+        return start;
       }
       default -> {}
     }
     return cluster.restartEnded();
-  }
-
-  private Duration replace() throws IOException {
-    Node member = anyOf(others);
-    cluster.database().beforeEmptyStart(victim, member);
-    Duration start = cluster.restartEnded();
-    cluster.database().afterEmptyStart(victim, member);
-    return start;
   }
 
   private void cut(Node node, List<Node> peers, String match) throws IOException {
@@ -128,7 +149,7 @@ public final class Nemesis {
 
   private void drop(List<Node> receivers, List<Node> senders, String match) throws IOException {
     for (Node receiver : receivers) {
-      cluster.network().drop(receiver.id(), senders.stream().map(Node::id).toList(), match);
+      cluster.network().drop(receiver.id(), Node.idsOf(senders), match);
     }
   }
 
@@ -180,7 +201,7 @@ public final class Nemesis {
   }
 
   private Node currentLeader() {
-    return cluster.leaderAmong(cluster.nodes()).map(Cluster.Leader::node).orElse(leader);
+    return cluster.leaderAmong(cluster.nodes()).map(Leader::node).orElse(leader);
   }
 
   private Node anyOf(List<Node> nodes) {

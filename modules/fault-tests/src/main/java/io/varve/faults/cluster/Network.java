@@ -108,6 +108,6 @@ final class Network {
   }
 
   private static void nft(String host, String script) throws IOException {
-    Subprocesses.runWithInput(script, "ip", "netns", "exec", host, "nft", "--file", "-");
+    var _ = Subprocesses.pipe(script, "ip", "netns", "exec", host, "nft", "--file", "-");
   }
 }

@@ -21,24 +21,31 @@ import org.jspecify.annotations.Nullable;
 public final class Node implements AutoCloseable {
   private static final int CONNECT_TIMEOUT_MS = 1000;
 
+  /** Where it listens for other nodes. */
+  final int peerPort;
+
+  /** Where it serves etcd's gRPC API, in a run that uses it. */
+  final int etcdPort;
+
   private final String id;
   private final Api api;
-  private final int peerPort;
   private final Path directory;
+  private final Path log;
   private volatile @Nullable Process process;
   private volatile boolean isPaused;
 
-  /**
-   * Creates a node that is not started yet.
-   *
-   * @param peerPort where it listens for other nodes
-   * @param directory receives its log, and its data unless that is on a {@link Disk}
-   */
-  Node(String id, Api api, int peerPort, Path directory) {
+  /** Creates a node that is not started yet. {@code directory} receives its log and its data. */
+  Node(String id, Api api, int peerPort, int etcdPort, Path directory) {
     this.id = id;
     this.api = api;
     this.peerPort = peerPort;
+    this.etcdPort = etcdPort;
     this.directory = directory;
+    this.log = directory.resolve("log");
+  }
+
+  static List<String> idsOf(List<Node> nodes) {
+    return nodes.stream().map(Node::id).toList();
   }
 
   public String id() {
@@ -59,10 +66,6 @@ public final class Node implements AutoCloseable {
 
   int httpPort() {
     return api.node().getPort();
-  }
-
-  int peerPort() {
-    return peerPort;
   }
 
   /** Returns {@code host:port} for connections from other nodes. */
@@ -91,7 +94,7 @@ public final class Node implements AutoCloseable {
     process =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile()))
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .start();
   }
 
@@ -104,15 +107,13 @@ public final class Node implements AutoCloseable {
   /** Throws {@link IllegalStateException} if the process has ended. */
   void requireAlive() {
     if (!isAlive()) {
-      throw new IllegalStateException(
-          "Node " + id + " has ended by itself; see " + directory.resolve("log") + ".");
+      throw new IllegalStateException("Node " + id + " has ended by itself; see " + log + ".");
     }
   }
 
   /** Returns the end of its log, without stack traces and slow transactions. */
   List<String> lastLogLines(int count) {
-    try (Stream<String> lines =
-        Files.lines(directory.resolve("log"), StandardCharsets.ISO_8859_1)) {
+    try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
       List<String> kept =
           lines
               .filter(line -> !line.isBlank() && !line.startsWith("\t"))
@@ -177,10 +178,9 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  /** Makes each write beyond an offset in any file fail; null removes the limit. */
-  void limitFiles(@Nullable Long maxBytes) throws IOException {
-    String limit = maxBytes == null ? "unlimited" : maxBytes.toString();
-    Subprocesses.run("prlimit", "--pid=" + process().pid(), "--fsize=" + limit + ":");
+  /** Makes each write beyond an offset in any file fail; the offset may be {@code unlimited}. */
+  void limitFiles(String maxBytes) throws IOException {
+    Subprocesses.run("prlimit", "--pid=" + process().pid(), "--fsize=" + maxBytes + ":");
   }
 
   void deleteData() throws IOException {

@@ -19,16 +19,11 @@ public final class Subprocesses {
 
   /** Runs a program to its end; throws with its output if it fails. */
   public static void run(Object... command) throws IOException {
-    runWithInput("", command);
+    var _ = pipe("", command);
   }
 
-  /** Like {@link #run}, with text for the standard input of the program. */
-  public static void runWithInput(String input, Object... command) throws IOException {
-    var _ = outputOf(input, command);
-  }
-
-  /** Like {@link #runWithInput}, and returns what the program printed. */
-  public static String outputOf(String input, Object... command) throws IOException {
+  /** Like {@link #run}, with text for the standard input; returns what the program printed. */
+  public static String pipe(String input, Object... command) throws IOException {
     List<String> words = Stream.of(command).map(Object::toString).toList();
     Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
     try (OutputStream stdin = process.getOutputStream()) {

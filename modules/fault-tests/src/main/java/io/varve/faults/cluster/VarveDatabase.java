@@ -2,33 +2,20 @@ package io.varve.faults.cluster;
 
 import static java.util.stream.Collectors.joining;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Starts and calls the nodes of a Varve cluster. A single node is a standalone server.
- *
- * @param etcdPorts empty unless the nodes serve etcd's API, whose gateway then gets the probes
- */
-record VarveDatabase(
-    List<String> server,
-    List<Node> nodes,
-    @Nullable NodeKeyStore keyStore,
-    Map<Node, Integer> etcdPorts)
+/** Starts and calls the nodes of a Varve cluster. A single node is a standalone server. */
+record VarveDatabase(ClusterSetup setup, List<Node> nodes, @Nullable NodeKeyStore keyStore)
     implements Database {
-  private static final String WRITE =
-      "{\"success\":[{\"put\":{\"key\":\"probe\",\"value\":\"" + PROBE_VALUE + "\"}}]}";
 
   @Override
   public List<String> command(Node node) {
-    List<String> command = new ArrayList<>(server);
+    List<String> command = new ArrayList<>(setup.server());
     command.addAll(1, List.of("-Djava.io.tmpdir=" + node.temporaryDirectory(), "-XX:-UsePerfData"));
     command.add("--server.port=" + node.httpPort());
     command.add("--varve.data-dir=" + node.dataDirectory());
@@ -43,9 +30,9 @@ record VarveDatabase(
     command.add("--varve.cluster.enabled=true");
     command.add("--varve.cluster.node-id=" + node.id());
     command.add("--varve.cluster.members=" + members);
-    if (!etcdPorts.isEmpty()) {
+    if (setup.usesEtcdApi()) {
       command.add("--varve.etcd.enabled=true");
-      command.add("--varve.etcd.port=" + etcdPort(node));
+      command.add("--varve.etcd.port=" + node.etcdPort);
       command.add("--varve.etcd.progress-notify-interval=1s");
     }
     if (Sandbox.isInside()) {
@@ -55,11 +42,6 @@ record VarveDatabase(
     command.addAll(
         keyStore == null ? List.of("--varve.cluster.allow-unencrypted=true") : keyStore.settings());
     return command;
-  }
-
-  @Override
-  public int etcdPort(Node node) {
-    return Objects.requireNonNull(etcdPorts.get(node), "the nodes do not serve etcd's API");
   }
 
   @Override
@@ -88,27 +70,10 @@ record VarveDatabase(
   }
 
   @Override
-  public boolean write(Node node, Duration timeout) {
-    return etcdPorts.isEmpty()
-        ? node.api(timeout).tryPost("/v1/txn", WRITE).isPresent()
-        : node.api(timeout).tryPost("/v3/kv/put", EtcdDatabase.WRITE).isPresent();
-  }
-
-  @Override
-  public boolean read(Node node, Duration timeout) {
-    return etcdPorts.isEmpty()
-        ? node.api(timeout).tryGet("/v1/kv/probe").isPresent()
-        : node.api(timeout).tryPost("/v3/kv/range", "{" + EtcdDatabase.KEY + "}").isPresent();
-  }
-
-  @Override
   public void transfer(Node leader, Node successor) {
     String body = "{\"to\":\"" + successor.id() + "\"}";
     var _ = leader.api(ADMIN_TIMEOUT).tryPost("/v1/admin/cluster/transfer", body);
   }
-
-  @Override
-  public void beforeEmptyStart(Node empty, Node member) {}
 
   @Override
   public void afterEmptyStart(Node empty, Node member) {

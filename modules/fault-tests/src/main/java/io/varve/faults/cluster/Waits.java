@@ -19,17 +19,24 @@ public final class Waits {
   /** Polls a condition; throws {@link IllegalStateException} after {@link #PATIENCE}. */
   public static void await(String what, BooleanSupplier condition) {
     if (!holdsWithin(PATIENCE, condition)) {
-      throw new IllegalStateException("Waited " + PATIENCE.toSeconds() + " s for " + what + ".");
+      throw timeout(what);
     }
   }
 
-  /**
-   * Polls until there is a result; throws {@link IllegalStateException} after {@link #PATIENCE}.
-   */
+  /** Polls until there is a result; throws as {@link #await} does. */
   static <T> T awaitResult(String what, Supplier<Optional<T>> attempt) {
+    return resultWithin(PATIENCE, attempt).orElseThrow(() -> timeout(what));
+  }
+
+  private static IllegalStateException timeout(String what) {
+    return new IllegalStateException("Waited " + PATIENCE.toSeconds() + " s for " + what + ".");
+  }
+
+  /** Polls until there is a result, or the time is over. */
+  static <T> Optional<T> resultWithin(Duration limit, Supplier<Optional<T>> attempt) {
     List<T> found = new ArrayList<>();
-    await(what, () -> attempt.get().map(found::add).isPresent());
-    return found.getFirst();
+    var _ = holdsWithin(limit, () -> attempt.get().map(found::add).isPresent());
+    return found.stream().findFirst();
   }
 
   /** Polls a condition, and returns whether it came true in time. */

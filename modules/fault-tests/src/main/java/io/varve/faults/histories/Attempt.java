@@ -30,20 +30,23 @@ final class Attempt {
    */
   record Completion(Outcome type, List<Step> steps, Map<Object, Object> details) {}
 
+  /** Runs attempts: {@link Attempt#run}, or another client. */
+  interface Runner {
+    Completion run(Attempt attempt, Via via, String isolation);
+  }
+
+  final Keys keys;
+  final List<Step> steps;
+
+  /** The key of its own that a writing transaction puts too. */
+  final String marker;
+
   private final Api api;
-  private final Keys keys;
-  private final List<Step> steps;
-  private final Map<String, ?> marker;
   private final List<Step> completed = new ArrayList<>();
   private final Map<Object, Object> details = Edn.map();
   private boolean isCommitSent;
 
-  /**
-   * An attempt that has not run yet.
-   *
-   * @param marker the put that a writing transaction adds, to a key of its own
-   */
-  Attempt(Api api, Keys keys, List<Step> steps, Map<String, ?> marker) {
+  Attempt(Api api, Keys keys, List<Step> steps, String marker) {
     this.api = api;
     this.keys = keys;
     this.steps = steps;
@@ -81,13 +84,7 @@ final class Attempt {
           case COUNT -> api.get("/v1/count" + range);
           default -> api.get("/v1/entries/" + keys.name(step.key()));
         };
-    completed.add(
-        step.withValue(
-            switch (step.kind()) {
-              case SCAN -> keys.values(response);
-              case COUNT -> response.required("keys").asLong();
-              default -> Keys.value(response);
-            }));
+    completed.add(keys.withResult(step, response));
     return response;
   }
 
@@ -101,13 +98,13 @@ final class Attempt {
         Object before = lists.get(step.key());
         Object after = step.applyTo(before == null ? readAndCompare(step, conditions) : before);
         lists.put(step.key(), after);
-        operations.add(keys.put(step.key(), after));
+        operations.add(Keys.put(keys.name(step.key()), after));
       } else {
         operations.add(keys.operation(step));
       }
     }
     if (Step.writes(steps)) {
-      operations.add(marker);
+      operations.add(Keys.put(marker, 0));
     }
     isCommitSent = true;
     JsonNode response = api.post("/v1/txn", Map.of("compare", conditions, "success", operations));
@@ -139,14 +136,14 @@ final class Attempt {
       if (step.kind() == Kind.APPEND || step.kind() == Kind.ADD) {
         Step read = Step.read(step.key());
         Object before = keys.completed(read, call(path, keys.operation(read))).value();
-        call(path, keys.put(step.key(), step.applyTo(before)));
+        call(path, Keys.put(keys.name(step.key()), step.applyTo(before)));
         completed.add(step);
       } else {
         completed.add(keys.completed(step, call(path, keys.operation(step))));
       }
     }
     if (Step.writes(steps)) {
-      call(path, marker);
+      call(path, Keys.put(marker, 0));
     }
     return path;
   }

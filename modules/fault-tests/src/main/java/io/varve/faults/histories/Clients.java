@@ -1,6 +1,5 @@
 package io.varve.faults.histories;
 
-import io.varve.client.VarveClient;
 import io.varve.faults.cluster.Api;
 import io.varve.faults.histories.Attempt.Completion;
 import io.varve.faults.histories.Attempt.Via;
@@ -13,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The clients of one workload on one store, and their history. Each client stays with one node.
@@ -27,16 +26,16 @@ final class Clients implements AutoCloseable {
   private static final int BURST = 3;
   private static final int READER_ONE_IN = 4;
   private static final int ROLLBACK_ONE_IN = 20;
-  private static final long NANOS_PER_SECOND = 1_000_000_000;
+
+  final Recorder recorder;
 
   private final HistoryRun.Plan plan;
-  private final @Nullable VarveClient shared;
+  private final Attempt.Runner runner;
   private final Function<Supplier<Outcome>, Outcome> gate;
   private final Workload workload;
   private final Keys keys;
   private final Keys markers;
   private final AtomicLong values;
-  private final Recorder recorder;
   private final AtomicLong acknowledged = new AtomicLong();
   private final List<CompletableFuture<Void>> running = new ArrayList<>();
   private volatile boolean isOver;
@@ -44,14 +43,13 @@ final class Clients implements AutoCloseable {
   /**
    * Clients that are not started yet.
    *
-   * @param shared the Java client that runs all transactions, or null for plain HTTP calls
    * @param gate runs each transaction that may write to the log, and can hold it back
    * @param prefix of the keys; a restored store continues with the same one
    * @param values the last value written, in this history or an earlier one
    */
   Clients(
       HistoryRun.Plan plan,
-      @Nullable VarveClient shared,
+      Attempt.Runner runner,
       Function<Supplier<Outcome>, Outcome> gate,
       Workload workload,
       String prefix,
@@ -59,7 +57,7 @@ final class Clients implements AutoCloseable {
       Path file)
       throws IOException {
     this.plan = plan;
-    this.shared = shared;
+    this.runner = runner;
     this.gate = gate;
     this.workload = workload;
     this.keys = new Keys(prefix + workload + "/");
@@ -94,7 +92,9 @@ final class Clients implements AutoCloseable {
         "compare",
         List.of(Map.of("key", keys.name(0), "exists", false)),
         "success",
-        workload.readAll(0).stream().map(read -> keys.put(read.key(), Workload.BALANCE)).toList());
+        workload.readAll(0).stream()
+            .map(read -> Keys.put(keys.name(read.key()), Workload.BALANCE))
+            .toList());
   }
 
   private void recordOk(Object process, String via, List<Step> steps, long revision) {
@@ -104,7 +104,7 @@ final class Clients implements AutoCloseable {
   }
 
   private void work(int client, List<Api> nodes, SplittableRandom random) {
-    long period = NANOS_PER_SECOND * BURST * plan.clients() / plan.pace();
+    long period = TimeUnit.SECONDS.toNanos((long) BURST * plan.clients()) / plan.pace();
     int node = client % nodes.size();
     long process = client + 1L;
     while (!isOver) {
@@ -136,11 +136,8 @@ final class Clients implements AutoCloseable {
 
   private Outcome run(long process, int node, Api api, List<Step> steps, Via via) {
     long index = recorder.add("invoke", process, workload.toEdn(steps, false));
-    Completion end =
-        shared == null
-            ? new Attempt(api, keys, steps, markers.put(index, index)).run(via, plan.isolation())
-            : new ClientAttempt(shared, keys, steps, markers.name(index))
-                .run(via, plan.isolation());
+    Attempt attempt = new Attempt(api, keys, steps, markers.name(index));
+    Completion end = runner.run(attempt, via, plan.isolation());
     Map<Object, Object> entry = workload.toEdn(end.steps(), end.type() == Outcome.OK);
     entry.putAll(Edn.map("node", node, "via", Edn.keyword(Edn.name(via))));
     entry.putAll(end.details());
@@ -157,10 +154,6 @@ final class Clients implements AutoCloseable {
     return acknowledged.get();
   }
 
-  void note(String function, Object value) {
-    recorder.note(function, value);
-  }
-
   /** Stops the clients, reads all keys, and then records which transactions have committed. */
   void finish(Api node) {
     isOver = true;
@@ -173,13 +166,13 @@ final class Clients implements AutoCloseable {
             .map(read -> read.withValue(state.values().getOrDefault(read.key(), Edn.NIL)))
             .toList();
     recordOk(0, "get", results, state.revision());
-    note("commits", node.patiently(markers::readAll).revisions());
+    recorder.note("commits", node.patiently(markers::readAll).revisions());
   }
 
   /** Records the state of the store that has replaced the one of this history. */
   void noteRestored(Api node, long checkpoint) {
     State state = node.patiently(keys::readAll);
-    note(
+    recorder.note(
         "restored",
         Edn.map("checkpoint", checkpoint, "revision", state.revision(), "state", state.values()));
   }

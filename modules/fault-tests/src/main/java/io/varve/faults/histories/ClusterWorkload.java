@@ -6,7 +6,6 @@ import io.varve.faults.cluster.Node;
 import io.varve.faults.cluster.Waits;
 import io.varve.faults.histories.Txn.Outcome;
 import java.io.IOException;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,28 +58,26 @@ public final class ClusterWorkload extends io.varve.faults.cluster.Workload {
             Math.max(1, 2 * pace / CLIENTS_PER_NODE),
             "SERIALIZABLE",
             seed);
-    histories = new HistoryRun(plan, nodes, null, this::unlessQuiet, directory);
+    histories = new HistoryRun(plan, nodes, Attempt::run, this::unlessQuiet, directory);
     histories.begin();
     SplittableRandom random = new SplittableRandom(seed);
     Duration pause = Duration.ofSeconds((long) CLIENTS_PER_NODE * nodes.size()).dividedBy(pace);
     for (Api node : nodes) {
-      start(
-          own -> unlessQuiet(() -> added.add(node, () -> anyNode(own), own)),
-          pause,
-          random.split());
-      start(_ -> unlessQuiet(() -> replaced.put(node)), pause, random.split());
-      start(own -> replaced.read(node, own.nextInt(4) != 0), pause, random.split());
+      start(own -> unlessQuiet(() -> added.add(node, () -> anyNode(own), own)), pause, random);
+      start(_ -> unlessQuiet(() -> replaced.put(node)), pause, random);
+      start(own -> replaced.read(node, own.nextInt(4) != 0), pause, random);
     }
-    start(own -> unlessQuiet(() -> large.write(anyNode(own))), LARGE_COMMIT_PAUSE, random.split());
-    start(own -> large.read(anyNode(own), own.nextBoolean()), LARGE_COMMIT_PAUSE, random.split());
+    start(own -> unlessQuiet(() -> large.write(anyNode(own))), LARGE_COMMIT_PAUSE, random);
+    start(own -> large.read(anyNode(own), own.nextBoolean()), LARGE_COMMIT_PAUSE, random);
   }
 
   private Api anyNode(RandomGenerator random) {
     return nodes.get(random.nextInt(nodes.size()));
   }
 
-  private void start(Consumer<RandomGenerator> step, Duration pause, RandomGenerator random) {
-    repeat(() -> attempt(() -> step.accept(random)), pause, random);
+  private void start(Consumer<RandomGenerator> step, Duration pause, SplittableRandom parent) {
+    SplittableRandom own = parent.split();
+    repeat(() -> attempt(() -> step.accept(own)), pause, own);
   }
 
   private void attempt(Runnable step) {
@@ -92,11 +89,7 @@ public final class ClusterWorkload extends io.varve.faults.cluster.Workload {
   }
 
   private Api observed(Api api) {
-    return new Api(
-        api.client(),
-        api.node(),
-        api.token(),
-        api.timeout(),
+    return api.withObserver(
         () -> {
           long knownRevision = newestRevision.get();
           return response -> check(response, knownRevision);
@@ -140,10 +133,11 @@ public final class ClusterWorkload extends io.varve.faults.cluster.Workload {
   protected void checkData() {
     histories.finish();
     isComplete = true;
-    added.check(nodes.getFirst().withTimeout(PATIENCE));
-    replaced.check(nodes.getFirst().withTimeout(PATIENCE));
-    large.read(nodes.getFirst().withTimeout(PATIENCE), false);
-    if (!Waits.holdsWithin(PATIENCE, () -> large.write(nodes.getFirst().withTimeout(PATIENCE)))) {
+    Api first = nodes.getFirst().withTimeout(PATIENCE);
+    added.check(first);
+    replaced.check(first);
+    large.read(first, false);
+    if (!Waits.holdsWithin(PATIENCE, () -> large.write(first))) {
       wrong("The cluster takes no large commit.");
     }
     if (!Waits.holdsWithin(PATIENCE, this::nodesHaveSameData)) {
@@ -152,16 +146,9 @@ public final class ClusterWorkload extends io.varve.faults.cluster.Workload {
   }
 
   private boolean nodesHaveSameData() {
-    var request = HttpRequest.newBuilder().header("Accept", "application/x-ndjson");
     List<String> scans =
         nodes.stream()
-            .flatMap(
-                node ->
-                    node
-                        .withTimeout(PATIENCE)
-                        .trySend("/v1/entries?consistency=local", request)
-                        .stream())
-            .filter(scan -> scan.contains("\"done\":true"))
+            .flatMap(node -> node.withTimeout(PATIENCE).tryScan("consistency=local").stream())
             .toList();
     return scans.size() == nodes.size() && Set.copyOf(scans).size() == 1;
   }

@@ -1,5 +1,8 @@
 package io.varve.faults.histories;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import com.google.common.graph.Traverser;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The graph of which transaction must precede which. A cycle proves that no serial order exists;
@@ -92,7 +96,7 @@ final class Dependencies {
     for (Set<Long> component : components(all)) {
       if (component.stream().noneMatch(reported::contains)) {
         component.stream()
-            .flatMap(txn -> edges(outgoing, txn, EnumSet.of(first)).stream())
+            .flatMap(txn -> edges(outgoing, txn, EnumSet.of(first)))
             .filter(edge -> component.contains(edge.to))
             .map(edge -> shortestCycle(edge, rest, component))
             .filter(cycle -> !cycle.isEmpty())
@@ -111,7 +115,7 @@ final class Dependencies {
     Map<Long, Edge> reachedBy = new HashMap<>(Map.of(first.to, first));
     Deque<Long> queue = new ArrayDeque<>(List.of(first.to));
     while (!queue.isEmpty() && !reachedBy.containsKey(first.from)) {
-      for (Edge edge : edges(outgoing, queue.removeFirst(), rest)) {
+      for (Edge edge : edges(outgoing, queue.removeFirst(), rest).toList()) {
         if (component.contains(edge.to) && reachedBy.putIfAbsent(edge.to, edge) == null) {
           queue.addLast(edge.to);
         }
@@ -129,48 +133,30 @@ final class Dependencies {
 
   /** Returns the strongly connected components of several transactions, by Kosaraju's method. */
   private List<Set<Long>> components(Set<Reason> reasons) {
-    List<Set<Long>> components = new ArrayList<>();
     Set<Long> assigned = new HashSet<>();
-    for (long root : postOrder(reasons).reversed()) {
-      Set<Long> component = new LinkedHashSet<>();
-      Deque<Long> stack = new ArrayDeque<>(List.of(root));
-      while (!stack.isEmpty()) {
-        long txn = stack.pop();
-        if (assigned.add(txn)) {
-          component.add(txn);
-          edges(incoming, txn, reasons).forEach(edge -> stack.push(edge.from));
-        }
-      }
-      if (component.size() > 1) {
-        components.add(component);
-      }
-    }
-    return components;
-  }
-
-  /** Searches depth first without recursion, because a path is as long as the history. */
-  private List<Long> postOrder(Set<Reason> reasons) {
-    record Visit(long txn, boolean isLeaving) {}
-    List<Long> order = new ArrayList<>();
-    Set<Long> entered = new HashSet<>();
-    Deque<Visit> stack = new ArrayDeque<>();
-    outgoing.keySet().forEach(txn -> stack.push(new Visit(txn, false)));
-    while (!stack.isEmpty()) {
-      Visit visit = stack.pop();
-      if (visit.isLeaving) {
-        order.add(visit.txn);
-      } else if (entered.add(visit.txn)) {
-        stack.push(new Visit(visit.txn, true));
-        edges(outgoing, visit.txn, reasons).forEach(edge -> stack.push(new Visit(edge.to, false)));
+    // A path is as long as the history, and these traversers do not recurse.
+    Traverser<Long> forward =
+        Traverser.forGraph(txn -> edges(outgoing, txn, reasons).map(Edge::to).toList());
+    Traverser<Long> backward =
+        Traverser.forGraph(
+            txn ->
+                edges(incoming, txn, reasons)
+                    .map(Edge::from)
+                    .filter(from -> !assigned.contains(from))
+                    .toList());
+    List<Set<Long>> components = new ArrayList<>();
+    for (long root :
+        Lists.newArrayList(forward.depthFirstPostOrder(outgoing.keySet())).reversed()) {
+      if (!assigned.contains(root)) {
+        components.add(Sets.newLinkedHashSet(backward.breadthFirst(root)));
+        assigned.addAll(components.getLast());
       }
     }
-    return order;
+    return components.stream().filter(component -> component.size() > 1).toList();
   }
 
-  private static List<Edge> edges(Map<Long, Set<Edge>> side, long txn, Set<Reason> reasons) {
-    return side.getOrDefault(txn, Set.of()).stream()
-        .filter(edge -> reasons.contains(edge.reason))
-        .toList();
+  private static Stream<Edge> edges(Map<Long, Set<Edge>> side, long txn, Set<Reason> reasons) {
+    return side.getOrDefault(txn, Set.of()).stream().filter(edge -> reasons.contains(edge.reason));
   }
 
   private static String describe(List<Edge> cycle) {

@@ -1,11 +1,8 @@
 package io.varve.faults.histories;
 
-import io.varve.client.VarveClient;
 import io.varve.faults.cluster.Api;
 import io.varve.faults.cluster.Cluster;
 import io.varve.faults.cluster.Fault;
-import io.varve.faults.cluster.FaultReport;
-import io.varve.faults.cluster.FaultRun;
 import io.varve.faults.cluster.Nemesis;
 import io.varve.faults.cluster.Waits;
 import io.varve.faults.histories.Txn.Outcome;
@@ -23,9 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -53,7 +48,7 @@ public final class HistoryRun implements AutoCloseable {
 
   private final Plan plan;
   private final List<Api> nodes;
-  private final @Nullable VarveClient shared;
+  private final Attempt.Runner runner;
   private final Function<Supplier<Outcome>, Outcome> gate;
   private final Path directory;
   private final SplittableRandom random;
@@ -62,22 +57,20 @@ public final class HistoryRun implements AutoCloseable {
   private final List<Clients> running = new ArrayList<>();
   private final List<Path> files = new ArrayList<>();
 
-  /**
-   * Prepares histories in a directory. Transactions go through {@code shared}, unless it is null.
-   */
-  public HistoryRun(Plan plan, List<Api> nodes, @Nullable VarveClient shared, Path directory) {
-    this(plan, nodes, shared, Supplier::get, directory);
+  /** Prepares histories in a directory. */
+  public HistoryRun(Plan plan, List<Api> nodes, Path directory) {
+    this(plan, nodes, Attempt::run, Supplier::get, directory);
   }
 
   HistoryRun(
       Plan plan,
       List<Api> nodes,
-      @Nullable VarveClient shared,
+      Attempt.Runner runner,
       Function<Supplier<Outcome>, Outcome> gate,
       Path directory) {
     this.plan = plan;
     this.nodes = nodes;
-    this.shared = shared;
+    this.runner = runner;
     this.gate = gate;
     this.directory = directory;
     this.random = new SplittableRandom(plan.seed);
@@ -113,25 +106,24 @@ public final class HistoryRun implements AutoCloseable {
   public List<Path> record(
       Cluster cluster, List<Fault> faults, int rounds, Duration hold, Consumer<String> progress)
       throws IOException {
-    var schedule =
-        new FaultRun.Plan(
-            IntStream.range(0, rounds)
-                .mapToObj(round -> faults.get(round % faults.size()))
-                .toList(),
-            () -> Duration.ofNanos(random.nextLong(hold.toNanos() / 2, hold.toNanos() + 1)),
-            null,
-            plan.seed);
     begin();
     awaitTransactions();
-    FaultReport report = new FaultRun(schedule, cluster, null, progress).run(this::runRound);
-    if (!report.isPass()) {
-      throw new IllegalStateException(report.outages().getFirst());
+    for (int round = 0; round < rounds; round++) {
+      Fault fault = faults.get(round % faults.size());
+      String stage = "Round " + (round + 1) + ", " + fault;
+      progress.accept(stage);
+      try {
+        runRound(cluster, fault, hold, line -> progress.accept(stage + ": " + line));
+      } catch (IOException | IllegalStateException e) {
+        throw new IllegalStateException(stage + ": " + e + "\n" + cluster.describe(), e);
+      }
     }
     finish();
     return files;
   }
 
-  private void runRound(Fault fault, Nemesis.Action injection) throws IOException {
+  private void runRound(Cluster cluster, Fault fault, Duration hold, Consumer<String> progress)
+      throws IOException {
     switch (fault) {
       case NONE -> {}
       case FLUSH -> maintain(fault, api -> api.post("/v1/admin/flush"));
@@ -142,7 +134,9 @@ public final class HistoryRun implements AutoCloseable {
       case RESTORE -> restore();
       default -> {
         note("start-" + fault, Edn.NIL);
-        injection.run();
+        Nemesis nemesis = new Nemesis(cluster, fault, random.split(), progress);
+        Waits.sleep(Duration.ofNanos(random.nextLong(hold.toNanos() / 2, hold.toNanos() + 1)));
+        var _ = nemesis.repair(null, () -> null);
         note("stop-" + fault, Edn.NIL);
       }
     }
@@ -156,7 +150,7 @@ public final class HistoryRun implements AutoCloseable {
       Path file = Files.createDirectories(directory).resolve(workload + "-" + store + ".edn");
       AtomicLong last = values.computeIfAbsent(workload, _ -> new AtomicLong());
       files.add(file);
-      running.add(new Clients(plan, shared, gate, workload, prefix, last, file));
+      running.add(new Clients(plan, runner, gate, workload, prefix, last, file));
       running.getLast().start(nodes, random);
     }
   }
@@ -194,7 +188,7 @@ public final class HistoryRun implements AutoCloseable {
   }
 
   private void note(String function, Object value) {
-    running.forEach(clients -> clients.note(function, value));
+    running.forEach(clients -> clients.recorder.note(function, value));
   }
 
   private void awaitTransactions() {

@@ -2,6 +2,7 @@ package io.varve.faults.histories;
 
 import io.varve.faults.cluster.Api;
 import io.varve.faults.cluster.Api.Failure;
+import io.varve.faults.histories.Step.Kind;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,7 +23,7 @@ record Keys(String prefix) {
     Map<String, ?> range = Map.of("start", key, "end", name(step.end()));
     return switch (step.kind()) {
       case READ -> Map.of("get", Map.of("key", key));
-      case WRITE -> put(step.key(), step.value());
+      case WRITE -> put(key, step.value());
       case ADD -> Map.of("add", Map.of("key", key, "delta", step.value()));
       case DELETE -> Map.of("delete", Map.of("key", key));
       case SCAN -> Map.of("scan", range);
@@ -32,16 +33,23 @@ record Keys(String prefix) {
     };
   }
 
-  Map<String, ?> put(long key, Object value) {
-    return Map.of("put", Map.of("key", name(key), "value", Edn.print(value)));
+  static Map<String, ?> put(String key, Object value) {
+    return Map.of("put", Map.of("key", key, "value", Edn.print(value)));
   }
 
   /** Returns the step with the result of its operation. */
   Step completed(Step step, JsonNode result) {
+    JsonNode read =
+        step.kind() == Kind.READ ? result.at("/get/entry") : result.path(Edn.name(step.kind()));
+    return withResult(step, read);
+  }
+
+  /** Returns the step with what it has read: an entry, a page or a count. */
+  Step withResult(Step step, JsonNode read) {
     return switch (step.kind()) {
-      case READ -> step.withValue(value(result.path("get").path("entry")));
-      case SCAN -> step.withValue(values(result.path("scan")));
-      case COUNT -> step.withValue(result.path("count").required("keys").asLong());
+      case READ -> step.withValue(value(read));
+      case SCAN -> step.withValue(values(read));
+      case COUNT -> step.withValue(read.required("keys").asLong());
       default -> step;
     };
   }
@@ -50,7 +58,7 @@ record Keys(String prefix) {
     return entry.has("value") ? Edn.parse(entry.path("value").asString()) : Edn.NIL;
   }
 
-  Map<Long, Object> values(JsonNode page) {
+  private Map<Long, Object> values(JsonNode page) {
     Map<Long, Object> values = new TreeMap<>();
     page.required("entries").forEach(entry -> values.put(number(entry), value(entry)));
     return values;
@@ -72,10 +80,6 @@ record Keys(String prefix) {
   }
 
   private long number(JsonNode entry) {
-    return number(entry.required("key").asString());
-  }
-
-  long number(String name) {
-    return Long.parseLong(name.substring(prefix.length()));
+    return Long.parseLong(entry.required("key").asString().substring(prefix.length()));
   }
 }

@@ -1,7 +1,6 @@
 package io.varve.faults.histories;
 
 import io.varve.faults.cluster.Api;
-import java.net.http.HttpRequest;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,12 +30,10 @@ final class LargeCommits {
     long number = begun.incrementAndGet();
     StringJoiner operations = new StringJoiner(",", "{\"success\":[", "]}");
     for (int slot = 0; slot < KEYS; slot++) {
-      String expiry = expires(number, slot) ? ",\"ttl\":\"P365D\"" : "";
       operations.add(
           isDeleted(number, slot)
-              ? "{\"delete\":{\"key\":\"%s\"}}".formatted(key(slot))
-              : "{\"put\":{\"key\":\"%s\",\"value\":\"%s\"%s}}"
-                  .formatted(key(slot), number + FILLER, expiry));
+              ? Api.deleteJson(key(slot))
+              : Api.putJson(key(slot), number + FILLER, expires(number, slot)));
     }
     long revision =
         node.tryPost("/v1/txn", operations.toString())
@@ -49,10 +46,7 @@ final class LargeCommits {
   /** Checks the range at a node, if it responds. Only a local read may miss the last commit. */
   void read(Api node, boolean isLocal) {
     long minRevision = isLocal ? 0 : acknowledgedRevision.get();
-    node.trySend(
-            "/v1/entries?prefix=" + PREFIX + (isLocal ? "&consistency=local" : ""),
-            HttpRequest.newBuilder().header("Accept", "application/x-ndjson"))
-        .filter(scan -> scan.contains("\"done\":true"))
+    node.tryScan("prefix=" + PREFIX + (isLocal ? "&consistency=local" : ""))
         .map(scan -> scan.lines().map(Api::parse).filter(line -> line.has("key")).toList())
         .ifPresent(entries -> check(entries, minRevision));
   }

@@ -48,17 +48,12 @@ final class FuseFile {
   private final Runnable beforeFlush;
   private final AtomicInteger openCount = new AtomicInteger();
 
-  private FuseFile(VolatileDevice device, Runnable beforeFlush) {
+  /** Creates the file, and serves it in a thread of its own. */
+  FuseFile(Path path, VolatileDevice device, Runnable beforeFlush) throws IOException {
     this.device = device;
     this.beforeFlush = beforeFlush;
-  }
-
-  /** Creates the file, and serves it in a thread of its own. */
-  static FuseFile mount(Path path, VolatileDevice device, Runnable beforeFlush) throws IOException {
     int descriptor = Libc.mountFuse(Files.createFile(path));
-    FuseFile file = new FuseFile(device, beforeFlush);
-    Thread.ofPlatform().daemon().name("fuse").start(() -> file.serve(descriptor));
-    return file;
+    Thread.ofPlatform().daemon().name("fuse").start(() -> serve(descriptor));
   }
 
   /** Returns whether a program or a loop device has the file open. */

@@ -1,5 +1,6 @@
 package io.varve.faults.powercut;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.faults.cluster.Cluster;
 import io.varve.faults.cluster.ClusterSetup;
 import io.varve.faults.cluster.Node;
@@ -7,22 +8,42 @@ import io.varve.faults.cluster.Sandbox;
 import io.varve.faults.cluster.Waits;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /**
- * The nodes of a {@link PowerCutRun}, each with a {@link VolatileDisk}, on one {@link PowerSupply}.
- * Not thread-safe.
+ * The nodes of a {@link PowerCutRun}, each with a {@link VolatileDisk}, and their power. A cut
+ * usually comes at a flush of a disk, just before the flush takes effect: that is when most is at
+ * risk, and a timer would rarely hit it. Any thread may call the synchronized methods, whose lock
+ * comes before that of a device.
  */
 final class Machines implements AutoCloseable {
-  private final Cluster cluster;
-  private final List<Node> nodes;
-  private final List<VolatileDisk> disks = new ArrayList<>();
+  final List<Node> nodes;
+  final List<VolatileDisk> disks = new CopyOnWriteArrayList<>();
 
-  private final PowerSupply power;
+  private final Cluster cluster;
+
+  @GuardedBy("this")
+  private long flushes;
+
+  @GuardedBy("this")
+  private long fatalFlush;
+
+  @GuardedBy("this")
+  private boolean isOff;
+
+  @GuardedBy("this")
+  private Cut lastCut = new Cut(0, false);
+
+  /**
+   * A cut that has happened.
+   *
+   * @param lostWrites whether a device lost writes that it had accepted
+   */
+  record Cut(long nanoTime, boolean lostWrites) {}
 
   /** Creates and formats the disks, and starts nothing. */
   Machines(PowerCutPlan plan, Path directory, SplittableRandom random) throws IOException {
@@ -32,23 +53,52 @@ final class Machines implements AutoCloseable {
     List<String> server = Stream.concat(plan.server().stream(), plan.settings().stream()).toList();
     cluster = new Cluster(directory, ClusterSetup.varve(server, plan.nodes()), List.of());
     nodes = cluster.nodes();
-    power = new PowerSupply(nodes);
     for (Node node : nodes) {
-      disks.add(new VolatileDisk(plan.fileSystem(), node.volume(), power, random.split()));
+      disks.add(
+          new VolatileDisk(plan.fileSystem(), node.volume(), this::beforeFlush, random.split()));
       disks.getLast().format();
     }
   }
 
-  List<Node> nodes() {
-    return List.copyOf(nodes);
+  /** Counts a flush of a device, and cuts the power if that is due. */
+  private synchronized void beforeFlush() {
+    if (++flushes == fatalFlush) {
+      cut();
+    }
   }
 
-  List<VolatileDisk> disks() {
-    return List.copyOf(disks);
+  synchronized long flushes() {
+    return flushes;
   }
 
-  PowerSupply power() {
-    return power;
+  /** Schedules a cut; 1 means the next flush of any device. */
+  synchronized void cutAtFlush(long count) {
+    fatalFlush = flushes + count;
+  }
+
+  /** Cuts the power now, unless it is off. */
+  synchronized void cut() {
+    if (isOff) {
+      return;
+    }
+    long nanoTime = System.nanoTime();
+    // The processes go first: after a real cut, none of them sees an I/O error or responds.
+    nodes.forEach(Node::killWithoutWaiting);
+    boolean lostWrites = false;
+    for (VolatileDisk disk : disks) {
+      lostWrites |= disk.device.powerOff();
+    }
+    lastCut = new Cut(nanoTime, lostWrites);
+    fatalFlush = 0;
+    isOff = true;
+  }
+
+  synchronized boolean isOff() {
+    return isOff;
+  }
+
+  synchronized Cut lastCut() {
+    return lastCut;
   }
 
   /** Starts the processes, and does not wait for them. */
@@ -62,7 +112,7 @@ final class Machines implements AutoCloseable {
       boolean isDecided =
           Waits.holdsWithin(Waits.PATIENCE, () -> endedNode().isPresent() || isReady(node));
       Optional<Node> ended = endedNode();
-      if ((!isDecided || ended.isPresent()) && !power.isOff()) {
+      if ((!isDecided || ended.isPresent()) && !isOff()) {
         throw new GuaranteeViolation(
             "Node " + ended.orElse(node).id() + " does not start; see its log.");
       }
@@ -81,7 +131,10 @@ final class Machines implements AutoCloseable {
   /** Mounts the disks again after a cut. */
   void powerOn() throws IOException {
     unmount();
-    power.switchOn();
+    synchronized (this) {
+      disks.forEach(disk -> disk.device.powerOn());
+      isOff = false;
+    }
     for (VolatileDisk disk : disks) {
       disk.mount();
     }

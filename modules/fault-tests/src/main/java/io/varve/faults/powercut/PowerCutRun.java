@@ -34,9 +34,8 @@ public final class PowerCutRun {
   private static final int RESTORE_FLUSHES = 160;
 
   private final PowerCutPlan plan;
-
+  private final Path reportFile;
   private final Machines machines;
-  private final PowerSupply power;
   private final SplittableRandom random;
   private final Consumer<String> progress;
   private final PowerCutReport report = new PowerCutReport();
@@ -44,36 +43,25 @@ public final class PowerCutRun {
   private DurabilityModel model;
   private long flushesOfLastStart;
 
-  private PowerCutRun(
-      PowerCutPlan plan, Machines machines, SplittableRandom random, Consumer<String> progress) {
-
-    this.plan = plan;
-
-    this.machines = machines;
-    this.random = random;
-    this.progress = progress;
-    power = machines.power();
-    model = new DurabilityModel(plan.durability() == Level.COMMIT);
-  }
-
   /**
-   * Runs a plan in a {@link Sandbox}, up to the first broken promise or failed mount.
+   * Creates the disks of a run, which needs a {@link Sandbox}.
    *
    * @param directory receives the logs, {@code report.txt} after each round, and after a failure
    *     the images of the disks
    * @param progress receives a line for each cut
-   * @throws IOException if a disk cannot be created
    */
-  public static PowerCutReport run(PowerCutPlan plan, Path directory, Consumer<String> progress)
+  public PowerCutRun(PowerCutPlan plan, Path directory, Consumer<String> progress)
       throws IOException {
-    SplittableRandom random = new SplittableRandom(plan.seed());
-    try (Machines machines = new Machines(plan, directory.toAbsolutePath(), random)) {
-      return new PowerCutRun(plan, machines, random, progress)
-          .runRounds(directory.resolve("report.txt"));
-    }
+    this.plan = plan;
+    this.progress = progress;
+    reportFile = directory.resolve("report.txt");
+    random = new SplittableRandom(plan.seed());
+    machines = new Machines(plan, directory.toAbsolutePath(), random);
+    model = new DurabilityModel(plan.durability() == Level.COMMIT);
   }
 
-  private PowerCutReport runRounds(Path reportFile) throws IOException {
+  /** Runs the plan, up to the first broken promise or failed mount, and ends the nodes. */
+  public PowerCutReport run() throws IOException {
     long beganNanos = System.nanoTime();
     try {
       start();
@@ -89,9 +77,11 @@ public final class PowerCutRun {
       }
     } catch (GuaranteeViolation | IOException e) {
       report.fail(String.valueOf(e.getMessage()));
-      for (VolatileDisk disk : machines.disks()) {
+      for (VolatileDisk disk : machines.disks) {
         disk.saveLastCut();
       }
+    } finally {
+      machines.close();
     }
     Files.writeString(reportFile, report.toText());
     return report;
@@ -104,9 +94,9 @@ public final class PowerCutRun {
 
   private void cutRunningStore(int round) throws IOException {
     if (plan.control() == Control.IGNORED_FLUSHES) {
-      machines.disks().forEach(VolatileDisk::ignoreFlushes);
+      machines.disks.forEach(disk -> disk.device.ignoreFlushes());
     }
-    StoreCalls store = new StoreCalls(machines.nodes().get(random.nextInt(plan.nodes())));
+    StoreCalls store = new StoreCalls(machines.nodes.get(random.nextInt(plan.nodes())));
     if (round % 6 == 2) {
       cutCheckpoint(store);
     } else if (round % 6 == 4 && plan.nodes() == 1) { // a cluster is not restored while it runs
@@ -122,7 +112,7 @@ public final class PowerCutRun {
       load.awaitMore(MAX_COMMITS_BEFORE_CUT);
     }
     powerOn(Count.CUTS_UNDER_LOAD);
-    long cutNanos = power.lastCut().nanoTime();
+    long cutNanos = machines.lastCut().nanoTime();
     if (alsoCutRecovery) {
       cutStart(flushesOfLastStart);
       powerOn(Count.CUTS_IN_RECOVERIES);
@@ -140,7 +130,7 @@ public final class PowerCutRun {
     powerOn(Count.CUTS_IN_CHECKPOINTS);
     start();
     checkpoint.ifPresent(store::requireListed);
-    check(power.lastCut().nanoTime());
+    check(machines.lastCut().nanoTime());
   }
 
   private void cutRestore(StoreCalls store) throws IOException {
@@ -169,7 +159,7 @@ public final class PowerCutRun {
     } else {
       report.add(Count.RESTORES_UNDONE, 1);
     }
-    check(power.lastCut().nanoTime());
+    check(machines.lastCut().nanoTime());
   }
 
   private void cutFirstStart(long flushes) throws IOException {
@@ -178,14 +168,14 @@ public final class PowerCutRun {
     cutStart(flushes);
     powerOn(Count.CUTS_IN_FIRST_STARTS);
     start();
-    check(power.lastCut().nanoTime());
+    check(machines.lastCut().nanoTime());
   }
 
   private void cutStart(long flushes) throws IOException {
     machines.start();
     scheduleCut(flushes);
     machines.awaitReady();
-    power.cut();
+    machines.cut();
   }
 
   /** Returns a load that has had some commits. Closing it cuts the power at the latest. */
@@ -197,37 +187,37 @@ public final class PowerCutRun {
 
   /** Lets the power go at a random one of so many next flushes. */
   private void scheduleCut(long flushes) throws IOException {
-    for (VolatileDisk disk : machines.disks()) {
+    for (VolatileDisk disk : machines.disks) {
       disk.writeCanary();
     }
-    power.cutAtFlush(1 + random.nextLong(flushes));
+    machines.cutAtFlush(1 + random.nextLong(flushes));
   }
 
   /** Counts the cut, and mounts the disks again. */
   private void powerOn(Count kind) throws IOException {
     report.add(Count.CUTS, 1);
     report.add(kind, 1);
-    report.add(Count.CUTS_THAT_LOST_DEVICE_WRITES, power.lastCut().lostWrites() ? 1 : 0);
+    report.add(Count.CUTS_THAT_LOST_DEVICE_WRITES, machines.lastCut().lostWrites() ? 1 : 0);
     report.add(Count.COMMITS_ACKNOWLEDGED, acknowledged.getAndSet(0));
     progress.accept(
         "cut %s (%s: %s)".formatted(report.get(Count.CUTS), kind.label(), report.get(kind)));
     machines.powerOn();
-    for (VolatileDisk disk : machines.disks()) {
+    for (VolatileDisk disk : machines.disks) {
       report.add(Count.CANARIES, 1);
       report.add(Count.CANARIES_LOST, disk.isCanaryLost() ? 1 : 0);
     }
   }
 
   private void start() throws IOException {
-    long flushesBefore = power.flushes();
+    long flushesBefore = machines.flushes();
     machines.start();
     machines.awaitReady();
-    flushesOfLastStart = power.flushes() - flushesBefore;
+    flushesOfLastStart = machines.flushes() - flushesBefore;
   }
 
   /** Checks the store and the checkpoints of every node. */
   private void check(long cutNanos) {
-    for (Node node : machines.nodes()) {
+    for (Node node : machines.nodes) {
       StoreCalls store = new StoreCalls(node);
       List<Commit> lost = model.check(store.entries());
       store.requireOpen();

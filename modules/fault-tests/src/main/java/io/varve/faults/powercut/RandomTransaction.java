@@ -1,5 +1,6 @@
 package io.varve.faults.powercut;
 
+import io.varve.faults.cluster.Api;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -81,16 +82,11 @@ record RandomTransaction(String marker, List<Change> changes) {
     for (Change change : changes) {
       operations.add(
           switch (change) {
-            case Put put -> putJson(put.key(), put.value(), put.expires());
-            case Delete(String key) -> "{\"delete\":{\"key\":\"" + key + "\"}}";
+            case Put put -> Api.putJson(put.key(), put.value(), put.expires());
+            case Delete(String key) -> Api.deleteJson(key);
             case DeleteRange(String prefix) -> "{\"deleteRange\":{\"prefix\":\"" + prefix + "\"}}";
           });
     }
-    return operations.add(putJson(marker, "1", false)).toString();
-  }
-
-  private static String putJson(String key, String value, boolean expires) {
-    return "{\"put\":{\"key\":\"%s\",\"value\":\"%s\"%s}}"
-        .formatted(key, value, expires ? ",\"ttl\":\"P365D\"" : "");
+    return operations.add(Api.putJson(marker, "1", false)).toString();
   }
 }

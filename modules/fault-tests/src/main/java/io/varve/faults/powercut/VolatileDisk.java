@@ -20,16 +20,17 @@ import java.util.random.RandomGenerator;
 final class VolatileDisk {
   private static final long SIZE_BYTES = 1L << 30;
 
+  final VolatileDevice device;
+
   private final FileSystem fileSystem;
   private final Path mountPoint;
   private final Path devicePath;
   private final Path canary;
-  private final VolatileDevice device;
   private final FuseFile deviceFile;
   private long canaryWrites;
 
   /** Creates a disk that is neither formatted nor mounted. */
-  VolatileDisk(FileSystem fileSystem, Path mountPoint, PowerSupply power, RandomGenerator random)
+  VolatileDisk(FileSystem fileSystem, Path mountPoint, Runnable beforeFlush, RandomGenerator random)
       throws IOException {
     this.fileSystem = fileSystem;
     this.mountPoint = Files.createDirectories(mountPoint);
@@ -39,8 +40,7 @@ final class VolatileDisk {
     int atomicBytes =
         fileSystem == FileSystem.BTRFS ? VolatileDevice.PAGE_BYTES : VolatileDevice.SECTOR_BYTES;
     device = new VolatileDevice(SIZE_BYTES, atomicBytes, random);
-    deviceFile = FuseFile.mount(devicePath, device, power::beforeFlush);
-    power.connect(device);
+    deviceFile = new FuseFile(devicePath, device, beforeFlush);
   }
 
   /** Creates an empty file system on the unmounted disk, and mounts it. */
@@ -67,7 +67,7 @@ final class VolatileDisk {
 
   /** The superblock of ext4 has one checksum but two sectors, and a cut can keep only one. */
   private boolean isSuperblockTorn() throws IOException {
-    return Subprocesses.outputOf("", "sh", "-c", "LC_ALL=C dumpe2fs -h \"$0\" || true", devicePath)
+    return Subprocesses.pipe("", "sh", "-c", "LC_ALL=C dumpe2fs -h \"$0\" || true", devicePath)
         .contains("Superblock checksum does not match");
   }
 
@@ -82,20 +82,15 @@ final class VolatileDisk {
 
   void writeCanary() throws IOException {
     canaryWrites++;
-    Subprocesses.runWithInput(canaryText(), "dd", "conv=notrunc", "of=" + canary);
+    var _ = Subprocesses.pipe(canaryText(), "dd", "conv=notrunc", "of=" + canary);
   }
 
   boolean isCanaryLost() throws IOException {
-    return !Subprocesses.outputOf("", "cat", canary).equals(canaryText());
+    return !Subprocesses.pipe("", "cat", canary).equals(canaryText());
   }
 
   private String canaryText() {
     return String.format(Locale.ROOT, "%019d", canaryWrites);
-  }
-
-  /** See {@link VolatileDevice#ignoreFlushes}. */
-  void ignoreFlushes() {
-    device.ignoreFlushes();
   }
 
   /** Saves an image of the disk as the last cut left it, beside the mount point. */

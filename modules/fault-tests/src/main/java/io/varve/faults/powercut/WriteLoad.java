@@ -26,9 +26,7 @@ final class WriteLoad implements AutoCloseable {
   /** Makes each marker unique, also across loads. */
   private static final AtomicLong TRANSACTIONS = new AtomicLong();
 
-  private final List<Node> nodes;
-  private final PowerSupply power;
-
+  private final Machines machines;
   private final DurabilityModel model;
   private final ExecutorService clients = Executors.newCachedThreadPool();
   private final AtomicLong acknowledged;
@@ -37,12 +35,9 @@ final class WriteLoad implements AutoCloseable {
   /** Starts the clients, which count their commits in {@code acknowledged}. */
   WriteLoad(
       Machines machines, DurabilityModel model, SplittableRandom random, AtomicLong acknowledged) {
-
-    this.acknowledged = acknowledged;
-    nodes = machines.nodes();
-    power = machines.power();
-
+    this.machines = machines;
     this.model = model;
+    this.acknowledged = acknowledged;
     for (int i = 0; i < WRITERS; i++) {
       int writer = i;
       RandomGenerator own = random.split();
@@ -55,7 +50,7 @@ final class WriteLoad implements AutoCloseable {
   private void repeat(Runnable step) {
     clients.execute(
         () -> {
-          while (!isStopped && !power.isOff()) {
+          while (!isStopped && !machines.isOff()) {
             step.run();
           }
         });
@@ -64,7 +59,7 @@ final class WriteLoad implements AutoCloseable {
   private void write(int writer, RandomGenerator random) {
     var transaction = RandomTransaction.of(TRANSACTIONS.incrementAndGet(), writer, random);
     model.sent(transaction);
-    Node node = nodes.get(writer % nodes.size());
+    Node node = machines.nodes.get(writer % machines.nodes.size());
     Optional<JsonNode> response = node.api(Waits.PATIENCE).tryPost("/v1/txn", transaction.toJson());
     if (response.isEmpty()) {
       Waits.sleep(PAUSE_AFTER_FAILURE);
@@ -77,10 +72,10 @@ final class WriteLoad implements AutoCloseable {
 
   private void maintain(RandomGenerator random) {
     Duration pause = Duration.ofMillis(random.nextInt(MAX_MAINTENANCE_PAUSE_MS));
-    if (!Waits.holdsWithin(pause, power::isOff)) {
+    if (!Waits.holdsWithin(pause, machines::isOff)) {
       String job = MAINTENANCE.get(random.nextInt(MAINTENANCE.size()));
       String body = job.equals("prune") ? "{\"keepVersions\":1,\"keepAge\":\"PT0S\"}" : "";
-      Node node = nodes.get(random.nextInt(nodes.size()));
+      Node node = machines.nodes.get(random.nextInt(machines.nodes.size()));
       var _ = node.api(Waits.PATIENCE).tryPost("/v1/admin/" + job, body);
     }
   }
@@ -88,7 +83,7 @@ final class WriteLoad implements AutoCloseable {
   /** Waits until so many more transactions are acknowledged, or the power is off. */
   void awaitMore(int count) {
     long goal = acknowledged.get() + count;
-    if (!Waits.holdsWithin(Waits.PATIENCE, () -> acknowledged.get() >= goal || power.isOff())) {
+    if (!Waits.holdsWithin(Waits.PATIENCE, () -> acknowledged.get() >= goal || machines.isOff())) {
       throw new GuaranteeViolation("The store does not accept writes; see the logs of the nodes.");
     }
   }
@@ -102,7 +97,7 @@ final class WriteLoad implements AutoCloseable {
   /** Cuts the power unless it is off, and stops the clients. */
   @Override
   public void close() {
-    power.cut();
+    machines.cut();
     stop();
   }
 }

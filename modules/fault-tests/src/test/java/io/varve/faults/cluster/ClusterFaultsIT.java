@@ -84,9 +84,9 @@ final class ClusterFaultsIT {
         String uninvited = "{\"success\":[{\"add\":{\"key\":\"counter\",\"delta\":1000000}}]}";
         assertThat(both.getFirst().withTimeout(Waits.PATIENCE).tryPost("/v1/txn", uninvited))
             .isPresent();
-        var plan = new FaultRun.Plan(List.of(), () -> Duration.ZERO, null, 1);
+        var plan = new FaultRun.Plan(List.of(), Duration.ZERO, Duration.ZERO, 1);
 
-        FaultReport report = new FaultRun(plan, one, work, _ -> {}).run((_, round) -> round.run());
+        FaultReport report = new FaultRun(plan, one, work, _ -> {}).run();
 
         assertThat(
                 List.of(
@@ -113,7 +113,7 @@ final class ClusterFaultsIT {
     try (Cluster cluster = new Cluster(directory, setup, faults)) {
       cluster.start();
       try (Workload work = new ClusterWorkload(cluster.apis(), 100, 1, directory)) {
-        report = new FaultRun(plan, cluster, work, log::info).run((_, round) -> round.run());
+        report = new FaultRun(plan, cluster, work, log::info).run();
       }
     }
 

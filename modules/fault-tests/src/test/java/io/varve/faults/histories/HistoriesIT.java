@@ -19,7 +19,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -115,7 +115,14 @@ final class HistoriesIT {
                 .requestTimeout(Duration.ofSeconds(2))
                 .retry(RETRY)
                 .build()) {
-      assertThat(run(target, client, List.of(fault), 1, 4 * TRANSACTIONS, "SERIALIZABLE"))
+      assertThat(
+              run(
+                  target,
+                  ClientAttempt.through(client),
+                  List.of(fault),
+                  1,
+                  4 * TRANSACTIONS,
+                  "SERIALIZABLE"))
           .hasSameSizeAs(Workload.values())
           .allSatisfy(verdict -> assertThat(verdict.anomalies()).as(verdict.summary()).isEmpty());
       assertThat(proxy.answeredFrames()).isPositive();
@@ -124,12 +131,12 @@ final class HistoriesIT {
 
   private List<Verdict> run(Cluster target, List<Fault> faults, String isolation)
       throws IOException {
-    return run(target, null, faults, 5, TRANSACTIONS, isolation);
+    return run(target, Attempt::run, faults, 5, TRANSACTIONS, isolation);
   }
 
   private List<Verdict> run(
       Cluster target,
-      @Nullable VarveClient shared,
+      Attempt.Runner runner,
       List<Fault> faults,
       int rounds,
       int transactions,
@@ -137,7 +144,7 @@ final class HistoriesIT {
       throws IOException {
     Plan plan = new Plan(List.of(Workload.values()), transactions, 12, 200, isolation, seed++);
     List<Verdict> verdicts = new ArrayList<>();
-    try (HistoryRun run = new HistoryRun(plan, target.apis(), shared, directory)) {
+    try (HistoryRun run = new HistoryRun(plan, target.apis(), runner, Supplier::get, directory)) {
       for (Path file :
           faults.isEmpty()
               ? run.record(rounds)

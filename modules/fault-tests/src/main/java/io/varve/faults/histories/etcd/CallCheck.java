@@ -32,7 +32,7 @@ final class CallCheck {
   private final List<String> violations = new ArrayList<>();
 
   private CallCheck(EtcdHistory history) {
-    for (Call call : history.calls) {
+    for (Call call : history.all(Call.class)) {
       call.request().getSuccessList().stream()
           .filter(RequestOp::hasRequestPut)
           .forEach(operation -> writers.put(operation.getRequestPut().getValue(), call));
@@ -55,7 +55,7 @@ final class CallCheck {
   static List<String> check(EtcdHistory history, NavigableMap<Long, List<Event>> commits) {
     CallCheck check = new CallCheck(history);
     commits.forEach(check::replay);
-    for (Call call : history.calls) {
+    for (Call call : history.all(Call.class)) {
       if (call.response() != null) {
         check.checkResponse(call, call.response(), commits);
       }

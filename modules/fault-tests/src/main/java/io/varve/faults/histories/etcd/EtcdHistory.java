@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * {@link System#nanoTime}. Any thread may add to it.
  */
 public final class EtcdHistory {
+  /** What a client has seen. */
+  public sealed interface Observation {}
+
   /**
    * A call of the service KV, in the form of a transaction.
    *
@@ -27,39 +30,30 @@ public final class EtcdHistory {
    * @param response null if the outcome is unknown
    */
   public record Call(
-      TxnRequest request, long sentNanos, long endedNanos, @Nullable TxnResponse response) {}
+      TxnRequest request, long sentNanos, long endedNanos, @Nullable TxnResponse response)
+      implements Observation {}
 
   /** A response with events, or one that reports progress. */
   public record Delivery(WatchResponse response, long receivedNanos) {}
 
   /** A watch with {@code prev_kv} from the beginning of the history, over all its connections. */
-  public record Watch(String name, String prefix, List<Delivery> deliveries) {}
+  public record Watch(String name, String prefix, List<Delivery> deliveries)
+      implements Observation {}
 
   /** A grant or a keep-alive that was acknowledged. */
-  public record Renewal(long lease, long sentNanos, Duration ttl) {}
+  public record Renewal(long lease, long sentNanos, Duration ttl) implements Observation {}
 
   /** A response that says that a lease does not exist. */
-  public record LeaseEnd(long lease, long receivedNanos) {}
+  public record LeaseEnd(long lease, long receivedNanos) implements Observation {}
 
-  final Queue<Call> calls = new ConcurrentLinkedQueue<>();
-  final Queue<Watch> watches = new ConcurrentLinkedQueue<>();
-  final Queue<Renewal> renewals = new ConcurrentLinkedQueue<>();
-  final Queue<LeaseEnd> leaseEnds = new ConcurrentLinkedQueue<>();
+  private final Queue<Observation> observations = new ConcurrentLinkedQueue<>();
 
-  public void add(Call call) {
-    calls.add(call);
+  public void add(Observation observation) {
+    observations.add(observation);
   }
 
-  public void add(Watch watch) {
-    watches.add(watch);
-  }
-
-  public void add(Renewal renewal) {
-    renewals.add(renewal);
-  }
-
-  public void add(LeaseEnd end) {
-    leaseEnds.add(end);
+  <T extends Observation> List<T> all(Class<T> kind) {
+    return observations.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
   /**
@@ -69,7 +63,7 @@ public final class EtcdHistory {
   public List<String> check() {
     NavigableMap<Long, List<Event>> commits = commits();
     List<String> violations = new ArrayList<>(CallCheck.check(this, commits));
-    watches.forEach(watch -> WatchCheck.check(watch, commits).ifPresent(violations::add));
+    all(Watch.class).forEach(watch -> WatchCheck.check(watch, commits).ifPresent(violations::add));
     violations.addAll(LeaseCheck.check(this));
     return violations;
   }
@@ -96,6 +90,6 @@ public final class EtcdHistory {
   }
 
   List<Delivery> deliveries() {
-    return watches.stream().flatMap(watch -> watch.deliveries.stream()).toList();
+    return all(Watch.class).stream().flatMap(watch -> watch.deliveries.stream()).toList();
   }
 }

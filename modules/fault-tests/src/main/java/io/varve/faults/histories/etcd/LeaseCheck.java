@@ -2,6 +2,7 @@ package io.varve.faults.histories.etcd;
 
 import io.varve.etcd.api.Event;
 import io.varve.faults.histories.etcd.EtcdHistory.Delivery;
+import io.varve.faults.histories.etcd.EtcdHistory.LeaseEnd;
 import io.varve.faults.histories.etcd.EtcdHistory.Renewal;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,7 +20,9 @@ final class LeaseCheck {
 
   static List<String> check(EtcdHistory history) {
     Map<Long, Long> endNanos = new HashMap<>();
-    history.leaseEnds.forEach(end -> endNanos.merge(end.lease(), end.receivedNanos(), Math::min));
+    for (LeaseEnd end : history.all(LeaseEnd.class)) {
+      endNanos.merge(end.lease(), end.receivedNanos(), Math::min);
+    }
     for (Delivery delivery : history.deliveries()) {
       for (Event event : delivery.response().getEventsList()) {
         if (event.getType() == Event.EventType.DELETE) {
@@ -28,7 +31,7 @@ final class LeaseCheck {
       }
     }
     Map<Long, Long> earlyNanos = new TreeMap<>();
-    for (Renewal renewal : history.renewals) {
+    for (Renewal renewal : history.all(Renewal.class)) {
       Long end = endNanos.get(renewal.lease());
       long promised = renewal.sentNanos() + renewal.ttl().toNanos();
       if (end != null && end < promised) {

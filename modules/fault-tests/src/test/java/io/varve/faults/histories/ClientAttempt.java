@@ -35,15 +35,19 @@ final class ClientAttempt {
   private final List<Step> completed = new ArrayList<>();
   private final Map<Object, Object> details = Edn.map();
 
-  /** Creates an attempt; a writing transaction also puts the key {@code marker}. */
-  ClientAttempt(VarveClient client, Keys keys, List<Step> steps, String marker) {
+  private ClientAttempt(VarveClient client, Attempt attempt) {
     this.client = client;
-    this.keys = keys;
-    this.steps = steps;
-    this.marker = marker;
+    this.keys = attempt.keys;
+    this.steps = attempt.steps;
+    this.marker = attempt.marker;
   }
 
-  Completion run(Via via, String isolation) {
+  /** Returns the runner that sends all attempts through a client. */
+  static Attempt.Runner through(VarveClient client) {
+    return (attempt, via, isolation) -> new ClientAttempt(client, attempt).run(via, isolation);
+  }
+
+  private Completion run(Via via, String isolation) {
     var writing =
         TransactionOptions.DEFAULT.isolation(TransactionOptions.Isolation.valueOf(isolation));
     try {
@@ -147,7 +151,8 @@ final class ClientAttempt {
       case SCAN -> {
         Map<Long, Object> values = new TreeMap<>();
         for (VarveEntry entry : results.entries(index)) {
-          values.put(keys.number(entry.key().text()), Edn.parse(entry.text()));
+          long number = Long.parseLong(entry.key().text().substring(keys.prefix().length()));
+          values.put(number, Edn.parse(entry.text()));
         }
         yield step.withValue(values);
       }

@@ -42,7 +42,14 @@ public final class SingleHistory implements AutoCloseable {
   public long run(Workload workload, String prefix, Path file, Runnable meanwhile)
       throws IOException {
     try (Clients clients =
-        new Clients(plan, client, Supplier::get, workload, prefix, new AtomicLong(), file)) {
+        new Clients(
+            plan,
+            ClientAttempt.through(client),
+            Supplier::get,
+            workload,
+            prefix,
+            new AtomicLong(),
+            file)) {
       clients.start(List.of(node), new SplittableRandom());
       meanwhile.run();
       clients.finish(node);
