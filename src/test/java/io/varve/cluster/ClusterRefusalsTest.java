@@ -29,6 +29,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
@@ -184,8 +185,8 @@ final class ClusterRefusalsTest {
       UUID raftGroup = UUID.nameUUIDFromBytes("test".getBytes(StandardCharsets.UTF_8));
       RaftRpcRequestProto header =
           RaftRpcRequestProto.newBuilder()
-              .setRequestorId(Member.peerId("n2", "other").toByteString())
-              .setReplyId(Member.peerId("n1", "earlier").toByteString())
+              .setRequestorId(RaftPeerId.valueOf(Member.memberId("n2", "other")).toByteString())
+              .setReplyId(RaftPeerId.valueOf(Member.memberId("n1", "earlier")).toByteString())
               .setRaftGroupId(
                   RaftGroupIdProto.newBuilder()
                       .setId(RaftGroupId.valueOf(raftGroup).toByteString()))

@@ -1,18 +1,23 @@
 package io.varve.cluster;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.varve.checkpoint.CheckpointEngine;
+import io.varve.checkpoint.CheckpointReader;
 import io.varve.clock.StoreClock;
-import io.varve.cluster.consistency.ConsistencyChecker;
+import io.varve.cluster.consistency.ConsistencyRpc;
 import io.varve.cluster.consistency.DigestComparison;
 import io.varve.cluster.consistency.DivergenceCheck;
 import io.varve.cluster.consistency.ReadBarrier;
+import io.varve.cluster.consistency.RepairTransfer;
+import io.varve.cluster.consistency.StoreComparer;
 import io.varve.cluster.control.ControlSettings;
 import io.varve.cluster.control.Event;
 import io.varve.cluster.control.NodeStatus;
 import io.varve.cluster.migration.FormatGate;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.ClusterStatus;
-import io.varve.cluster.model.Handshake;
+import io.varve.cluster.model.HttpAddress;
 import io.varve.cluster.model.HttpProbe;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
@@ -20,13 +25,13 @@ import io.varve.cluster.model.NodeProfile;
 import io.varve.cluster.peer.ForwardedCall;
 import io.varve.cluster.peer.ForwardingService;
 import io.varve.cluster.peer.PeerClient;
+import io.varve.cluster.peer.PeerMethod;
 import io.varve.cluster.peer.PeerRegistry;
 import io.varve.cluster.peer.PeerStream;
-import io.varve.cluster.peer.RpcExecutorSupplier;
 import io.varve.cluster.proto.ForwardRequest;
-import io.varve.cluster.proto.PeerCall;
-import io.varve.cluster.raft.BootstrapFiles;
+import io.varve.cluster.proto.HandshakeResponse;
 import io.varve.cluster.raft.LocalRaftServer;
+import io.varve.cluster.raft.RaftFiles;
 import io.varve.cluster.read.ReadIndex;
 import io.varve.cluster.replica.RaftLogEraser;
 import io.varve.cluster.replica.RaftStateMachine;
@@ -38,13 +43,13 @@ import io.varve.store.StoreManager;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,7 +102,7 @@ public final class ClusterNode implements AutoCloseable {
       throw StoreErrors.unavailable(NodeWorker.duplicateIdMessage(settings));
     }
     store.start(sessions);
-    var files = new BootstrapFiles(settings.directory());
+    var files = new RaftFiles(settings.directory());
     boolean hasOwnData = store.position().hasStandaloneData();
     observer.setFounder(files.isFounder());
     NodeParts parts = assemble(peerClient, files, gate);
@@ -105,7 +110,6 @@ public final class ClusterNode implements AutoCloseable {
     store.setHeapCheck(parts.peers()::smallestHeapBytes);
     store.quarantine().onChange(loop::wake);
     store.divergence().onFound(loop::wake);
-    parts.peers().onRefusal(loop::wake);
     var worker = new NodeWorker(parts, observer, loop::status);
     var control =
         new ControlSettings(
@@ -119,21 +123,23 @@ public final class ClusterNode implements AutoCloseable {
     serve(parts, worker);
   }
 
-  private NodeParts assemble(PeerClient peerClient, BootstrapFiles files, FormatGate gate) {
+  private NodeParts assemble(PeerClient peerClient, RaftFiles files, FormatGate gate) {
     var divergence = new DivergenceCheck(store, settings.electionTimeout());
     var node =
         new LocalRaftServer(
             settings, () -> new RaftStateMachine(store, observer, files::isFounder), divergence);
-    var peers = new PeerRegistry(node.id(), peerClient, node::reconnect);
+    var peers = new PeerRegistry(node.id(), peerClient, node::reconnect, loop::wake);
     node.refuse(peers::isOutdated);
     divergence.start(peers);
     var monitor = new ClusterMonitor(settings, node, peers, store, loop::status);
     LongSupplier appliedTerm = () -> store.position().applied().entry().getTerm();
     var index = new ReadIndex(node, peers, appliedTerm, settings.usesLeaderLease(), clock.system());
+    var calls = new ConsistencyRpc(node, peerClient);
     return new NodeParts(
         settings,
         store,
         clock,
+        files,
         node,
         peerClient,
         peers,
@@ -141,7 +147,8 @@ public final class ClusterNode implements AutoCloseable {
         new FailoverCheck(nodeId(), monitor, peers, profile),
         new ReadBarrier(
             store, index, divergence, () -> !state().isOutOfService() && monitor.isCaughtUp()),
-        new ConsistencyChecker(settings, store, peerClient, node, engine),
+        new StoreComparer(settings.compareInterval(), store, node, calls),
+        new RepairTransfer(store, calls, new CheckpointReader(engine)),
         new RaftLogEraser(node, peers, store),
         gate);
   }
@@ -150,42 +157,47 @@ public final class ClusterNode implements AutoCloseable {
   private void serve(NodeParts parts, NodeWorker worker) {
     LocalRaftServer node = parts.node();
     ReadBarrier reads = parts.reads();
-    node.serve(
-        PeerStream.service(
-            node.id(),
-            Map.of(
-                PeerCall.TERM,
-                _ -> CompletableFuture.completedFuture(node.term()),
-                PeerCall.ERASED_TO,
-                _ -> CompletableFuture.completedFuture(parts.eraser().reported()),
-                PeerCall.READ_INDEX,
-                _ -> reads.readIndex().asLeader(),
-                PeerCall.CAMPAIGN,
-                blocking(node::campaign),
-                PeerCall.PRE_VOTE,
-                blocking(worker::preVote),
-                PeerCall.COMMIT_TIME,
-                blocking(revision -> reads.divergence().commitTime(revision, node, reads)),
-                PeerCall.TERM_START,
-                revision ->
-                    CompletableFuture.completedFuture(reads.divergence().termStart(revision)))));
-    node.serve(forwarding.methods());
-    node.serve(PeerClient.joinService(node::prepareToJoin));
-    node.serve(parts.peerClient().handshakeService(this::handshake, parts.peers()::recordCaller));
+    var service = ServerServiceDefinition.builder(PeerMethod.SERVICE);
+    PeerStream.addTo(
+        service,
+        node.id(),
+        call ->
+            switch (call.getCall()) {
+              case TERM -> completedFuture(node.term());
+              case ERASED_TO -> completedFuture(parts.eraser().reported());
+              case READ_INDEX -> reads.readIndex().asLeader();
+              case CAMPAIGN -> blocking(() -> node.campaign(call.getArgument()));
+              case PRE_VOTE -> blocking(() -> worker.preVote(call.getArgument()));
+              case COMMIT_TIME ->
+                  blocking(() -> reads.divergence().commitTime(call.getArgument(), node, reads));
+              case TERM_START ->
+                  completedFuture(store.position().termStarts().startOf(call.getArgument()));
+              case UNRECOGNIZED -> completedFuture(PeerStream.NONE);
+            });
+    forwarding.addTo(service);
+    parts.comparer().addTo(service);
+    parts.transfer().addTo(service);
+    parts
+        .peerClient()
+        .addTo(service, this::handshake, parts.peers()::recordCaller, node::prepareToJoin);
+    node.serve(service.build());
   }
 
-  private Handshake handshake() {
+  private HandshakeResponse.Builder handshake() {
     NodeStatus status = loop.status(); // before the members, so that no removal is missed
-
+    LocalRaftServer node = running().node();
     return running()
         .failover()
-        .addTo(running().node().handshake())
-        .with(status.state(), status.shutdownPhase(), store.oldestRead(), status.removing());
+        .addTo(node.describe())
+        .setHttpAddresses(HttpAddress.encode(node.addresses().httpOf(node.members())))
+        .setState(status.state().name())
+        .setShutdownPhase(status.shutdownPhase().name())
+        .setOldestRead(store.oldestRead())
+        .setRemoving(status.removing());
   }
 
-  private static LongFunction<CompletableFuture<Long>> blocking(LongFunction<Long> handler) {
-    return argument ->
-        CompletableFuture.supplyAsync(() -> handler.apply(argument), RpcExecutorSupplier.BLOCKING);
+  private static CompletableFuture<Long> blocking(Supplier<Long> handler) {
+    return CompletableFuture.supplyAsync(handler, PeerMethod.BLOCKING);
   }
 
   NodeParts running() {
@@ -300,7 +312,7 @@ public final class ClusterNode implements AutoCloseable {
 
   /** The unique id of this process, with which it responds to an {@link HttpProbe}. */
   public String processId() {
-    return running().node().handshake().process();
+    return running().node().process();
   }
 
   /** How often the entries of this node have stopped committing while it led. */
@@ -351,7 +363,7 @@ public final class ClusterNode implements AutoCloseable {
   /** Whether the last comparison in which this node took part found no majority. */
   public boolean isComparisonUndecided() {
     NodeParts now = running;
-    return now != null && now.consistency().isUndecided();
+    return now != null && now.comparer().isUndecided();
   }
 
   /**
@@ -360,7 +372,7 @@ public final class ClusterNode implements AutoCloseable {
    * yet.
    */
   public DigestComparison compareStores() {
-    return running().consistency().compare();
+    return running().comparer().compare();
   }
 
   /** The cluster's part of erasures. Throws {@code STORE_UNAVAILABLE} before {@link #start}. */
@@ -399,9 +411,7 @@ public final class ClusterNode implements AutoCloseable {
    * node.
    */
   public boolean takesCommits() {
-    return isLeader()
-        && running().reads().store().isTrusted()
-        && running().reads().store().isLeading();
+    return running != null && store.isTrusted() && store.isLeading();
   }
 
   /**

@@ -138,12 +138,10 @@ final class ControlLoop {
     Outcome outcome;
     try {
       outcome = worker.perform(action);
-    } catch (StoreException e) {
-      log.debug("{} has failed", action, e);
-      outcome = new Outcome.Failed(e);
     } catch (InterruptedException | RuntimeException | Error e) { // else its lane would stay busy
       log.debug("{} has failed", action, e);
-      outcome = new Outcome.Failed(new IllegalStateException(e));
+      outcome =
+          new Outcome.Failed(e instanceof StoreException own ? own : new IllegalStateException(e));
     }
     events.add(new Event.Completed(action, outcome));
   }

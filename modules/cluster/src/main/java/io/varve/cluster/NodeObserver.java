@@ -31,7 +31,7 @@ final class NodeObserver implements RaftStateMachine.Listener {
   private final AtomicBoolean hasLogFailed = new AtomicBoolean();
   private volatile Election election = new Election(-1, () -> false);
 
-  /** A copy of {@link BootstrapFiles#isFounder}, because the disk may hang. */
+  /** A copy of {@link RaftFiles#isFounder}, because the disk may hang. */
   private volatile boolean isFounder;
 
   private record Election(long term, BooleanSupplier lasts) {}
@@ -82,7 +82,7 @@ final class NodeObserver implements RaftStateMachine.Listener {
           .update(
               division == null ? List.of() : division.getRaftConf().getAllPeers(),
               parts.node()::locate);
-      parts.peers().handshakes().forEach(parts.node().httpAddresses()::learn);
+      parts.peers().handshakes().forEach(parts.node().addresses()::learn);
       parts.monitor().update();
       parts.peers().setIdle(loop.status().isIdle());
       isElected = raft.role() == RaftView.Role.LEADER && isElected(raft.term());
@@ -119,7 +119,7 @@ final class NodeObserver implements RaftStateMachine.Listener {
       case DISK_FULL -> isDiskFull.getAsBoolean();
       case FLUSH_BLOCKED -> store.sessions().latest().store().replica().isFlushBlocked();
       case SNAPSHOT_WAITING -> store.isSnapshotWaitingForCommit();
-      case COMPARISON_DUE -> parts.consistency().isDue();
+      case COMPARISON_DUE -> parts.comparer().isDue();
       case NEEDS_REPAIR -> store.quarantine().needsRepair();
       case QUARANTINED -> store.quarantine().isActive();
       case STORE_CLOSED -> store.quarantine().isClosed();

@@ -12,10 +12,9 @@ import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.Handshake;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
+import io.varve.cluster.peer.PeerMethod;
 import io.varve.cluster.peer.PeerStream;
-import io.varve.cluster.peer.RpcExecutorSupplier;
 import io.varve.cluster.proto.PeerCall;
-import io.varve.cluster.raft.BootstrapFiles;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.raft.MemberLocator;
 import io.varve.cluster.raft.RaftEntry;
@@ -37,7 +36,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -56,7 +54,7 @@ final class NodeWorker {
   private final ReplicatedStore store;
   private final NodeObserver observer;
   private final Supplier<NodeStatus> status;
-  private final BootstrapFiles files;
+  private final StoreRepair repair;
   private final MemberLocator locator;
   private final RaftLogTrimmer trimmer;
 
@@ -66,7 +64,7 @@ final class NodeWorker {
     this.store = parts.store();
     this.observer = observer;
     this.status = status;
-    this.files = new BootstrapFiles(parts.settings().directory());
+    this.repair = new StoreRepair(store, parts.comparer(), parts.transfer(), node);
     this.locator = new MemberLocator(parts.settings(), node, parts.peers(), parts.peerClient());
     this.trimmer = new RaftLogTrimmer(node, parts.peers(), store);
   }
@@ -75,7 +73,7 @@ final class NodeWorker {
     return switch (action) {
       case Action.Task task -> run(task);
       case Action.Survey(var nodes) -> survey(nodes);
-      case Action.RememberCluster(var nodeIds) -> done(() -> files.setAwaited(nodeIds));
+      case Action.RememberCluster(var nodeIds) -> done(() -> parts.files().setAwaited(nodeIds));
       case Action.Inspect(Member member) -> inspect(member);
       case Action.AddMember(long term, var candidate) ->
           inTerm(term, () -> parts.gate().whileAdding(() -> add(term, candidate)));
@@ -94,7 +92,6 @@ final class NodeWorker {
   }
 
   private Outcome run(Action.Task task) throws InterruptedException {
-    StoreRepair repair = parts.consistency().repair();
     return switch (task) {
       case BOOTSTRAP -> done(this::bootstrap);
       case DISCARD_RAFT_LOG -> done(node::removeRaftGroup);
@@ -108,8 +105,8 @@ final class NodeWorker {
       case FETCH_COPY -> new Outcome.Copy(repair.fetch());
       case INSTALL_COPY -> done(repair::install);
       case DISCARD_COPY -> done(repair::discard);
-      case CHECK_STORE -> done(parts.consistency()::checkStore);
-      case COMPARE_STORES -> done(parts.consistency()::compare);
+      case CHECK_STORE -> done(repair::checkStore);
+      case COMPARE_STORES -> done(parts.comparer()::compare);
       case RAISE_SAFE_POINT ->
           done(() -> store.raiseSafePoint(parts.monitor().oldestReadOfFollowers()));
       case TRIM_LOG -> done(trimmer::runOnce);
@@ -139,27 +136,29 @@ final class NodeWorker {
   private Outcome survey(List<Member> nodes) {
     var replies =
         nodes.stream()
-            .map(
-                each ->
-                    CompletableFuture.supplyAsync(() -> ask(each), RpcExecutorSupplier.BLOCKING))
+            .map(each -> CompletableFuture.supplyAsync(() -> ask(each), PeerMethod.BLOCKING))
             .toList();
     return new Outcome.Replies(replies.stream().map(CompletableFuture::join).toList());
   }
 
   private Outcome.Reply ask(Member other) {
     try {
-      Handshake handshake = parts.peerClient().handshake(other);
-      parts.peers().refresh(handshake);
-      return new Outcome.Reply(
-          other, handshake, handshake.incompatibility(other, node.handshake()));
+      return greet(other);
     } catch (IOException e) {
       return new Outcome.Reply(other, null, String.valueOf(e.getMessage()));
     }
   }
 
+  private Outcome.Reply greet(Member other) throws IOException {
+    Handshake handshake = parts.peerClient().handshake(other);
+    parts.peers().refresh(handshake);
+    Handshake own = Handshake.decode(node.describe(), 0, 0);
+    return new Outcome.Reply(other, handshake, handshake.incompatibility(other, own));
+  }
+
   private void bootstrap() {
     if (node.division() == null) { // else a leader has started to add this node
-      files.setFounder(true);
+      parts.files().setFounder(true);
       observer.setFounder(true);
       store.position().resetForBootstrap();
       node.bootstrap();
@@ -179,7 +178,7 @@ final class NodeWorker {
 
   private void forgetBootstrap() {
     var _ = store.position().flushAndPersist(); // now the store is known to belong to a cluster
-    files.setFounder(false);
+    parts.files().setFounder(false);
     observer.setFounder(false);
   }
 
@@ -198,7 +197,7 @@ final class NodeWorker {
             .anyMatch(
                 each ->
                     each.getId().equals(peer.getId())
-                        && node.httpAddresses().memberOf(each).equals(joining));
+                        && node.addresses().asJoined(each).equals(joining));
     return new Outcome.Candidate(joining, handshake.memberId(), isMember);
   }
 
@@ -207,7 +206,7 @@ final class NodeWorker {
     List<RaftPeer> members = new ArrayList<>(node.members());
     members.add(node.peerOf(candidate.node(), candidate.memberId()));
     try {
-      parts.peerClient().prepareToJoin(candidate.node(), node.httpAddresses().of(members));
+      parts.peerClient().prepareToJoin(candidate.node(), node.addresses().httpOf(members));
     } catch (IOException e) {
       throw cannotJoin(candidate.node(), String.valueOf(e.getMessage()));
     }
@@ -219,13 +218,11 @@ final class NodeWorker {
 
   private Handshake handshakeToJoin(Member member) {
     try {
-      Handshake handshake = parts.peerClient().handshake(member);
-      parts.peers().refresh(handshake);
-      String problem = handshake.incompatibility(member, node.handshake());
-      if (problem != null) {
-        throw cannotJoin(member, problem);
+      Outcome.Reply reply = greet(member);
+      if (reply.problem() != null) {
+        throw cannotJoin(member, reply.problem());
       }
-      return handshake;
+      return requireNonNull(reply.handshake());
     } catch (OutdatedException e) {
       throw cannotJoin(member, String.valueOf(e.getMessage()));
     } catch (IOException e) {
@@ -272,12 +269,12 @@ final class NodeWorker {
                     .filter(id -> !id.equals(node.id()))
                     .map(parts.peers()::formatReadBy)
                     .toList(),
-            format -> node.submit(RaftClientRequest.writeRequestType(), RaftEntry.format(format)));
+            format -> node.submit(RaftEntry.format(format)));
   }
 
   private void propose(Proposal proposal) {
     var _ =
-        node.submit(RaftClientRequest.writeRequestType(), proposal)
+        node.submit(proposal)
             .whenComplete(
                 (reply, error) -> {
                   if (reply == null || !reply.isSuccess()) {
@@ -301,15 +298,11 @@ final class NodeWorker {
 
   private Outcome preVotes(Action.PreVote request) {
     Map<String, CompletableFuture<Long>> calls = new HashMap<>();
-    request
-        .members()
-        .forEach(
-            id ->
-                calls.put(
-                    id,
-                    call(id, PeerCall.PRE_VOTE, request.term())
-                        .completeOnTimeout(
-                            PeerStream.NONE, request.timeoutMs(), TimeUnit.MILLISECONDS)));
+    for (String id : request.members()) {
+      var rank = call(id, PeerCall.PRE_VOTE, request.term());
+      calls.put(
+          id, rank.completeOnTimeout(PeerStream.NONE, request.timeoutMs(), TimeUnit.MILLISECONDS));
+    }
     Map<String, Long> ranks = new HashMap<>();
     calls.forEach((id, rank) -> ranks.put(id, rank.join()));
     ranks.computeIfPresent(node.id().toString(), (_, _) -> preVote(request.term()));
@@ -345,7 +338,7 @@ final class NodeWorker {
   }
 
   private Outcome findDuplicate() {
-    if (!parts.peerClient().isIdTaken(node.handshake().process())) {
+    if (!parts.peerClient().isIdTaken(node.process())) {
       return DONE;
     }
     log.error(

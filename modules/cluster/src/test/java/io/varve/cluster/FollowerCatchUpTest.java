@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -130,7 +129,7 @@ final class FollowerCatchUpTest {
     follower.stop();
     LocalRaftServer raft = leader.member().running().node();
     for (int i = 0; i < 40; i++) {
-      Stream.generate(() -> raft.submit(RaftClientRequest.writeRequestType(), RaftEntry.padding(1)))
+      Stream.generate(() -> raft.submit(RaftEntry.padding(1)))
           .limit(1_000)
           .toList()
           .forEach(reply -> assertThat(reply.join().isSuccess()).isTrue());

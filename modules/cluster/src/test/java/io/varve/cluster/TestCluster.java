@@ -11,7 +11,7 @@ import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.DesiredMembersFile;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.NodeProfile;
-import io.varve.cluster.raft.BootstrapFiles;
+import io.varve.cluster.raft.RaftFiles;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.cluster.standalone.ForceStandalone;
 import io.varve.cluster.standalone.StartCheck;
@@ -249,7 +249,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     boolean isFounder() {
-      return new BootstrapFiles(raftDirectory()).isFounder();
+      return new RaftFiles(raftDirectory()).isFounder();
     }
 
     ClusterSettings settings() {

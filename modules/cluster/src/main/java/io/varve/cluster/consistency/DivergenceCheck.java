@@ -6,8 +6,8 @@ import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
 import io.varve.cluster.model.ThrottledWarning;
 import io.varve.cluster.peer.PeerConnection;
+import io.varve.cluster.peer.PeerMethod;
 import io.varve.cluster.peer.PeerRegistry;
-import io.varve.cluster.peer.RpcExecutorSupplier;
 import io.varve.cluster.proto.PeerCall;
 import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.replica.DivergenceMarker;
@@ -158,7 +158,7 @@ public final class DivergenceCheck implements LeaderRequestCheck {
             new CountDownLatch(1),
             new CountDownLatch(1));
     inquiry = next;
-    RpcExecutorSupplier.BLOCKING.execute(() -> askUntilDecided(next));
+    PeerMethod.BLOCKING.execute(() -> askUntilDecided(next));
     return next;
   }
 
@@ -294,11 +294,6 @@ public final class DivergenceCheck implements LeaderRequestCheck {
       log.debug("The store is not open at the moment", e);
       return UNDECIDED;
     }
-  }
-
-  /** Responds to {@link PeerCall#TERM_START}. */
-  public long termStart(long revision) {
-    return store.position().termStarts().startOf(revision);
   }
 
   /** Returns the commit time of a revision of this store, or 0 if prune has removed that time. */

@@ -22,12 +22,13 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 
 /**
  * Sends a checkpoint of the store to a node that repairs itself, or receives such a checkpoint.
  * Thread-safe.
  */
-final class RepairTransfer {
+public final class RepairTransfer {
   private static final int CHUNK_BYTES = 1 << 20;
   private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
 
@@ -40,18 +41,21 @@ final class RepairTransfer {
   private final ReplicatedStore store;
   private final ConsistencyRpc calls;
   private final CheckpointReader content;
+  private final ConsistencyRpc.Method<CopyResponse> method =
+      new ConsistencyRpc.Method<>(PeerMethod.COPY, Duration.ofMinutes(2), this::sendCopy);
 
   /** The size of the copy that a source last offered, if that copy did not arrive; otherwise 0. */
   private volatile long offeredBytes;
 
-  RepairTransfer(ReplicatedStore store, ConsistencyRpc calls, CheckpointReader content) {
+  public RepairTransfer(ReplicatedStore store, ConsistencyRpc calls, CheckpointReader content) {
     this.store = store;
     this.calls = calls;
     this.content = content;
   }
 
-  ConsistencyRpc.Method<CopyResponse> method() {
-    return new ConsistencyRpc.Method<>(PeerMethod.COPY, Duration.ofMinutes(2), this::sendCopy);
+  /** Adds the method that sends copies to the service of this node. */
+  public void addTo(ServerServiceDefinition.Builder service) {
+    calls.addTo(service, method);
   }
 
   /** Sends a copy. Fails as soon as the store needs a repair itself. */
@@ -133,7 +137,7 @@ final class RepairTransfer {
     DurableFiles.deleteTree(database);
     Download download = new Download(Files.createDirectories(database));
     try {
-      calls.call(source, method(), StoreRequest.newBuilder().setLowestIndex(lowestIndex), download);
+      calls.call(source, method, StoreRequest.newBuilder().setLowestIndex(lowestIndex), download);
     } finally {
       offeredBytes = download.missingBytes > 0 ? download.totalBytes : 0;
     }

@@ -2,12 +2,15 @@ package io.varve.cluster.consistency;
 
 import io.varve.cluster.consistency.ConsistencyRpc.Method;
 import io.varve.cluster.consistency.ConsistencyRpc.NeedsRepairException;
+import io.varve.cluster.consistency.DigestComparison.Node;
+import io.varve.cluster.consistency.DigestComparison.Verdict;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.peer.PeerMethod;
 import io.varve.cluster.proto.DigestResponse;
 import io.varve.cluster.proto.Empty;
 import io.varve.cluster.proto.RevisionResponse;
 import io.varve.cluster.proto.StoreRequest;
+import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
@@ -18,22 +21,32 @@ import io.varve.mvcc.read.StateDigest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.util.function.CheckedConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /** Compares the stores of the members, and takes part in their comparisons. Thread-safe. */
-final class StoreComparer {
+public final class StoreComparer {
   /*
    * Any node can run a comparison. It calls all members at once, three times: for their newest
    * revisions, for their digests, and with their verdicts.
@@ -51,7 +64,9 @@ final class StoreComparer {
   private static final Executor THREAD_PER_CALL =
       call -> Thread.ofPlatform().name("varve-compare-call").daemon().start(call);
 
+  private final Duration interval;
   private final ReplicatedStore store;
+  private final LocalRaftServer node;
   private final ConsistencyRpc calls;
   private final Method<RevisionResponse> revisionMethod =
       new Method<>(
@@ -69,13 +84,22 @@ final class StoreComparer {
 
   private volatile boolean isUndecided;
 
-  StoreComparer(ReplicatedStore store, ConsistencyRpc calls) {
+  /** Held for a comparison that this node runs. */
+  private final ReentrantLock comparing = new ReentrantLock();
+
+  /** Creates the comparer; {@code interval} is that of the schedule, or zero. */
+  public StoreComparer(
+      Duration interval, ReplicatedStore store, LocalRaftServer node, ConsistencyRpc calls) {
+    this.interval = interval;
     this.store = store;
+    this.node = node;
     this.calls = calls;
   }
 
-  List<Method<?>> methods() {
-    return List.of(revisionMethod, digestMethod, verdictMethod);
+  /** Adds the methods of comparisons to the service of this node. */
+  public void addTo(ServerServiceDefinition.Builder service) {
+    List.of(revisionMethod, digestMethod, verdictMethod)
+        .forEach(each -> calls.addTo(service, each));
   }
 
   /**
@@ -95,65 +119,97 @@ final class StoreComparer {
     };
   }
 
-  /** Returns the time since this node last took part in a comparison, or since its start. */
-  Duration sinceCompared() {
-    return Duration.ofNanos(System.nanoTime() - comparedNanos);
+  /** Whether a comparison is due. Every node knows that, so a new leader keeps the schedule. */
+  public boolean isDue() {
+    return interval.isPositive()
+        && Duration.ofNanos(System.nanoTime() - comparedNanos).compareTo(interval) >= 0;
   }
 
   /** Whether the last comparison in which this node took part found no majority. */
-  boolean isUndecided() {
+  public boolean isUndecided() {
     return isUndecided;
   }
 
-  /** Collects the digests of {@code members}, which changes nothing on them. */
-  DigestComparison compare(Collection<RaftPeer> members) throws InterruptedException {
-    List<RaftPeer> peers = List.copyOf(members);
-    List<CompletableFuture<RevisionResponse>> newest = callAll(peers, this::revisionOf);
+  /**
+   * Compares the stores of all members, and tells each member its verdict. If this node is already
+   * running a comparison, this method first waits for it. Throws {@code STORE_UNAVAILABLE} if there
+   * are no members.
+   */
+  public DigestComparison compare() {
+    List<RaftPeer> peers = List.copyOf(node.members());
+    if (peers.isEmpty()) {
+      throw StoreErrors.unavailable("This node is not a member of a cluster. Try another node.");
+    }
+    comparing.lock();
+    try {
+      DigestComparison comparison = collect(peers);
+      announce(comparison, peers);
+      return comparison;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw StoreErrors.shuttingDown();
+    } finally {
+      comparing.unlock();
+    }
+  }
+
+  /** Collects the digests of {@code peers}, which changes nothing on them. */
+  DigestComparison collect(List<RaftPeer> peers) throws InterruptedException {
+    Queue<RevisionResponse> newest = new ConcurrentLinkedQueue<>();
+    Map<RaftPeer, Node> nodes = new ConcurrentHashMap<>();
+    BiConsumer<RaftPeer, Exception> unavailable =
+        (peer, e) -> nodes.put(peer, withoutDigest(peer, e));
+    callAll(
+        peers,
+        peer -> calls.call(peer, revisionMethod, StoreRequest.newBuilder(), newest::add),
+        unavailable);
     long revision =
         newest.stream()
-            .filter(each -> !each.isCompletedExceptionally())
-            .map(CompletableFuture::join)
             .max(
                 Comparator.comparing(RevisionResponse::getLeader)
                     .thenComparingLong(RevisionResponse::getRevision))
             .map(RevisionResponse::getRevision)
             .orElse(0L);
-    List<CompletableFuture<DigestComparison.Node>> nodes =
-        callAll(
-            peers,
-            peer -> {
-              CompletableFuture<RevisionResponse> asked = newest.get(peers.indexOf(peer));
-              return asked.isCompletedExceptionally()
-                  ? unavailable(peer, asked.exceptionNow())
-                  : digestOf(peer, revision);
-            });
+    List<RaftPeer> responding = peers.stream().filter(peer -> !nodes.containsKey(peer)).toList();
+    callAll(responding, peer -> nodes.put(peer, digestOf(peer, revision)), unavailable);
     return new DigestComparison(
         new Revision(revision),
-        nodes.stream()
-            .map(CompletableFuture::join)
-            .sorted(Comparator.comparing(DigestComparison.Node::id))
-            .toList());
+        nodes.values().stream().sorted(Comparator.comparing(Node::id)).toList());
   }
 
-  /** Sends its verdict to each of {@code members} that has a digest, and logs the result. */
-  void announce(DigestComparison comparison, Collection<RaftPeer> members)
+  /** Sends its verdict to each of {@code peers} that has a digest, and logs the result. */
+  private void announce(DigestComparison comparison, List<RaftPeer> peers)
       throws InterruptedException {
     comparedNanos = System.nanoTime();
     isUndecided = comparison.majority() == null;
-    for (DigestComparison.Node node : comparison.nodes()) {
-      DigestComparison.Verdict verdict = comparison.verdict(node);
-      log.atLevel(verdict == DigestComparison.Verdict.AGREES ? Level.INFO : Level.WARN)
+    Map<String, Verdict> verdicts = new HashMap<>();
+    for (Node each : comparison.nodes()) {
+      Verdict verdict = comparison.verdict(each);
+      verdicts.putIfAbsent(each.id(), verdict);
+      log.atLevel(verdict == Verdict.AGREES ? Level.INFO : Level.WARN)
           .log(
               "Comparison of the stores at revision {}: {} Verdict: {}{}",
               comparison.revision(),
-              node,
+              each,
               verdict,
               consequence(verdict));
     }
-    var _ = callAll(List.copyOf(members), peer -> sendVerdict(peer, comparison));
+    callAll(
+        peers,
+        peer ->
+            sendVerdict(
+                peer,
+                comparison.revision(),
+                verdicts.getOrDefault(idOf(peer), Verdict.UNAVAILABLE)),
+        (peer, e) ->
+            log.warn(
+                "Cannot send the verdict {} to node {}: {} Compare the stores again",
+                verdicts.get(idOf(peer)),
+                idOf(peer),
+                ConsistencyRpc.reason(e)));
   }
 
-  private static String consequence(DigestComparison.Verdict verdict) {
+  private static String consequence(Verdict verdict) {
     return switch (verdict) {
       case AGREES -> "";
       case DIFFERS -> ". The node repairs itself with a copy from the majority";
@@ -165,83 +221,56 @@ final class StoreComparer {
   }
 
   /** Runs {@code call} for all peers at once, and waits until each has returned or failed. */
-  private static <T> List<CompletableFuture<T>> callAll(
-      List<RaftPeer> peers, Function<RaftPeer, T> call) throws InterruptedException {
-    List<CompletableFuture<T>> results =
-        peers.stream()
-            .map(peer -> CompletableFuture.supplyAsync(() -> call.apply(peer), THREAD_PER_CALL))
-            .toList();
-    for (CompletableFuture<T> result : results) {
-      try {
+  private static void callAll(
+      List<RaftPeer> peers,
+      CheckedConsumer<RaftPeer, IOException> call,
+      BiConsumer<RaftPeer, Exception> onFailure)
+      throws InterruptedException {
+    List<Future<?>> results = new ArrayList<>();
+    for (RaftPeer peer : peers) {
+      Runnable task =
+          () -> {
+            try {
+              call.accept(peer);
+            } catch (IOException | RuntimeException e) {
+              log.debug("A call of a comparison has failed", e);
+              onFailure.accept(peer, e);
+            }
+          };
+      results.add(CompletableFuture.runAsync(task, THREAD_PER_CALL));
+    }
+    try {
+      for (Future<?> result : results) {
         var _ = result.get();
-      } catch (ExecutionException e) {
-        log.debug("A call of a comparison has failed", e);
       }
-    }
-    return results;
-  }
-
-  private RevisionResponse revisionOf(RaftPeer peer) {
-    return call(peer, revisionMethod, StoreRequest.newBuilder()).orElseThrow();
-  }
-
-  private DigestComparison.Node digestOf(RaftPeer peer, long revision) {
-    try {
-      DigestResponse response =
-          call(peer, digestMethod, StoreRequest.newBuilder().setRevision(revision)).orElseThrow();
-      StateDigest digest = new StateDigest(response.getKeys(), response.getSha256());
-      return new DigestComparison.Node(Member.idOf(peer.getId()), digest, null, false);
-    } catch (RuntimeException e) {
-      return unavailable(peer, e);
+    } catch (ExecutionException e) {
+      throw new CompletionException(e.getCause()); // a majority must count every member
     }
   }
 
-  private static DigestComparison.Node unavailable(RaftPeer peer, Throwable failure) {
-    boolean needsRepair = failure.getCause() instanceof NeedsRepairException;
-    return new DigestComparison.Node(
-        Member.idOf(peer.getId()), null, ConsistencyRpc.reason(failure), needsRepair);
+  private Node digestOf(RaftPeer peer, long revision) throws IOException {
+    AtomicReference<DigestResponse> last = new AtomicReference<>();
+    calls.call(peer, digestMethod, StoreRequest.newBuilder().setRevision(revision), last::set);
+    DigestResponse response = Objects.requireNonNull(last.get());
+    return new Node(
+        idOf(peer), new StateDigest(response.getKeys(), response.getSha256()), null, false);
   }
 
-  /** Returns whether the node got a verdict. */
-  private boolean sendVerdict(RaftPeer peer, DigestComparison comparison) {
-    String id = Member.idOf(peer.getId());
-    DigestComparison.Verdict verdict =
-        comparison.nodes().stream()
-            .filter(node -> node.id().equals(id))
-            .map(comparison::verdict)
-            .findFirst()
-            .orElse(DigestComparison.Verdict.UNAVAILABLE);
-    if (verdict == DigestComparison.Verdict.UNAVAILABLE) {
-      return false;
-    }
-    try {
-      var _ =
-          call(
-              peer,
-              verdictMethod,
-              StoreRequest.newBuilder()
-                  .setRevision(comparison.revision().value())
-                  .setVerdict(verdict.name()));
-      return true;
-    } catch (RuntimeException e) {
-      log.warn(
-          "Cannot send the verdict {} to node {}: {} Compare the stores again",
-          verdict,
-          id,
-          ConsistencyRpc.reason(e));
-      return false;
-    }
+  private static Node withoutDigest(RaftPeer peer, Exception failure) {
+    boolean needsRepair = failure instanceof NeedsRepairException;
+    return new Node(idOf(peer), null, ConsistencyRpc.reason(failure), needsRepair);
   }
 
-  /** Returns the last response of a call. */
-  private <R> Optional<R> call(RaftPeer peer, Method<R> method, StoreRequest.Builder request) {
-    AtomicReference<R> last = new AtomicReference<>();
-    try {
-      calls.call(peer, method, request, last::set);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  private static String idOf(RaftPeer peer) {
+    return Member.idOf(peer.getId());
+  }
+
+  private void sendVerdict(RaftPeer peer, Revision revision, Verdict verdict) throws IOException {
+    if (verdict != Verdict.UNAVAILABLE) {
+      var request =
+          StoreRequest.newBuilder().setRevision(revision.value()).setVerdict(verdict.name());
+      calls.call(peer, verdictMethod, request, _ -> {});
     }
-    return Optional.ofNullable(last.get());
   }
 
   private void sendRevision(ConsistencyRpc.Responses<RevisionResponse> responses)
@@ -279,10 +308,10 @@ final class StoreComparer {
   }
 
   private void applyVerdict(StoreRequest request) {
-    DigestComparison.Verdict verdict = DigestComparison.Verdict.valueOf(request.getVerdict());
+    Verdict verdict = Verdict.valueOf(request.getVerdict());
     comparedNanos = System.nanoTime();
-    isUndecided = verdict == DigestComparison.Verdict.UNDECIDED;
-    if (verdict == DigestComparison.Verdict.DIFFERS) {
+    isUndecided = verdict == Verdict.UNDECIDED;
+    if (verdict == Verdict.DIFFERS) {
       store
           .quarantine()
           .start("The store differs from the majority at revision " + request.getRevision() + ".");

@@ -7,6 +7,7 @@ import io.varve.cluster.raft.LocalRaftServer;
 import io.varve.cluster.replica.Quarantine;
 import io.varve.cluster.replica.ReplicatedStore;
 import io.varve.model.StoreErrors;
+import io.varve.model.api.StoreException;
 import io.varve.model.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ public final class StoreRepair {
   /** The {@link Quarantine#count} for which the copy was fetched. */
   private volatile long repair;
 
-  StoreRepair(
+  public StoreRepair(
       ReplicatedStore store,
       StoreComparer comparer,
       RepairTransfer transfer,
@@ -61,6 +62,19 @@ public final class StoreRepair {
     this.transfer = transfer;
     this.node = node;
     this.copy = quarantine.workDirectory().resolve("received");
+  }
+
+  /** Records corruption that the store has found. May wait for the disk. */
+  public void checkStore() {
+    try {
+      StoreException corruption =
+          quarantine.needsRepair() ? null : store.sessions().store().integrity().damage();
+      if (corruption != null) {
+        quarantine.recordCorruption(corruption);
+      }
+    } catch (StoreException _) {
+      // The store is not open at the moment.
+    }
   }
 
   /**
@@ -117,7 +131,7 @@ public final class StoreRepair {
   /** Returns another node whose store has just been read, and agrees with the other stores. */
   private RaftPeer chooseSource() throws IOException, InterruptedException {
     List<RaftPeer> members = new ArrayList<>(node.members());
-    DigestComparison comparison = comparer.compare(members);
+    DigestComparison comparison = comparer.collect(members);
     List<String> sources = comparison.sources();
     Collections.shuffle(members); // one source may fail each time
     return members.stream()
@@ -129,11 +143,7 @@ public final class StoreRepair {
                 new IOException(
                     "No node has a store to trust: a majority must have the same digest. Start all"
                         + " members; if none is intact, restore a backup. "
-                        + describe(comparison)));
-  }
-
-  private static String describe(DigestComparison comparison) {
-    return comparison.nodes().stream().map(DigestComparison.Node::toString).collect(joining(" "));
+                        + comparison.nodes().stream().map(String::valueOf).collect(joining(" "))));
   }
 
   /**

@@ -8,8 +8,6 @@ import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -54,13 +52,11 @@ public record ClusterSettings(
    * @param trusted the certificates that it trusts
    */
   public record Tls(KeyManager own, TrustManager trusted) {
-    /** Returns the parameters for Ratis: both sides of a connection must present a certificate. */
-    public static Parameters parameters(@Nullable Tls tls) {
-      Parameters parameters = new Parameters();
-      if (tls != null) {
-        GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(tls.own, tls.trusted, true));
-      }
-      return parameters;
+    /**
+     * Returns the configuration for Ratis: both sides of a connection must present a certificate.
+     */
+    public GrpcTlsConfig config() {
+      return new GrpcTlsConfig(own, trusted, true);
     }
   }
 

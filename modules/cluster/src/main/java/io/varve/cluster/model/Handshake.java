@@ -1,9 +1,13 @@
 package io.varve.cluster.model;
 
+import io.varve.cluster.proto.HandshakeResponse;
+import io.varve.cluster.proto.HandshakeResponseOrBuilder;
 import io.varve.mvcc.schema.StoreFormat;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
@@ -61,88 +65,59 @@ public record Handshake(
 
   /** Returns the handshake of a node that has neither a cluster nor a Raft server. */
   public static Handshake outsideOfCluster(ClusterSettings settings) {
-    return of(settings, "", "", null);
+    return decode(describe(settings, "", "", null), 0, 0);
   }
 
   /**
-   * Returns the handshake of this node. {@code members} has the Ratis ids of the members; null if
-   * the node is in no cluster.
+   * Returns the message of this node, without its time and state. {@code members} has the Ratis ids
+   * of the members; null if the node is in no cluster.
    */
-  public static Handshake of(
+  public static HandshakeResponse.Builder describe(
       ClusterSettings settings,
       String incarnation,
       String process,
       @Nullable List<String> members) {
-    return new Handshake(
-        FORMAT,
-        settings.clusterName(),
-        settings.nodeId(),
-        incarnation,
-        process,
-        members != null,
-        members != null ? members : settings.listed().stream().map(Member::id).toList(),
-        0,
-        null,
-        Long.MAX_VALUE,
-        StoreFormat.NEWEST,
-        ShutdownPhase.RUNNING,
-        0,
-        Map.of(),
-        NodeProfile.NONE,
-        Map.of(),
-        "");
+    return HandshakeResponse.newBuilder()
+        .setFormat(FORMAT)
+        .setClusterName(settings.clusterName())
+        .setNodeId(settings.nodeId())
+        .setIncarnation(incarnation)
+        .setProcess(process)
+        .setInCluster(members != null)
+        .addAllMembers(
+            members != null ? members : settings.listed().stream().map(Member::id).toList())
+        .setStoreFormat(StoreFormat.NEWEST)
+        .setShutdownPhase(ShutdownPhase.RUNNING.name());
   }
 
-  /** Returns this handshake with the current state of its node. */
-  public Handshake with(
-      MemberState now, ShutdownPhase shutdownPhaseNow, long oldestReadNow, String removingNow) {
+  /** Decodes a handshake that was requested at {@code sentMs} and arrived at {@code receivedMs}. */
+  public static Handshake decode(HandshakeResponseOrBuilder other, long sentMs, long receivedMs) {
+    long timeMs = other.getTimeMs();
     return new Handshake(
-        format,
-        clusterName,
-        nodeId,
-        incarnation,
-        process,
-        isInCluster,
-        members,
-        aheadMs,
-        now,
-        oldestReadNow,
-        storeFormat,
-        shutdownPhaseNow,
-        httpPort,
-        linkProblems,
-        profile,
-        httpAddresses,
-        removingNow);
+        other.getFormat(),
+        other.getClusterName(),
+        other.getNodeId(),
+        other.getIncarnation(),
+        other.getProcess(),
+        other.getInCluster(),
+        List.copyOf(other.getMembersList()),
+        timeMs < sentMs ? timeMs - sentMs : Math.max(0, timeMs - receivedMs),
+        stateOf(other.getState()),
+        other.getOldestRead(),
+        other.getStoreFormat(),
+        ShutdownPhase.valueOf(other.getShutdownPhase()),
+        other.getHttpPort(),
+        other.getLinkProblemsMap(),
+        new NodeProfile(other.getSettingDigestsMap(), Set.copyOf(other.getApiCertificatesList())),
+        HttpAddress.decode(other.getHttpAddresses()),
+        other.getRemoving());
   }
 
-  /**
-   * Returns this handshake with the HTTP port of its node, the members that it cannot reach, its
-   * profile, and the HTTP addresses.
-   */
-  public Handshake withLinks(
-      int httpPortNow,
-      Map<String, String> linkProblemsNow,
-      NodeProfile profileNow,
-      Map<String, HttpAddress> httpAddressesNow) {
-    return new Handshake(
-        format,
-        clusterName,
-        nodeId,
-        incarnation,
-        process,
-        isInCluster,
-        members,
-        aheadMs,
-        state,
-        oldestRead,
-        storeFormat,
-        shutdownPhase,
-        httpPortNow,
-        linkProblemsNow,
-        profileNow,
-        httpAddressesNow,
-        removing);
+  private static @Nullable MemberState stateOf(String name) {
+    return Arrays.stream(MemberState.values())
+        .filter(each -> each.name().equals(name))
+        .findFirst()
+        .orElse(null);
   }
 
   /** Returns the id of the node together with its disk, as text. */
@@ -152,7 +127,7 @@ public record Handshake(
 
   /** Returns the id by which Ratis knows the node. */
   public RaftPeerId peerId() {
-    return Member.peerId(nodeId, incarnation);
+    return RaftPeerId.valueOf(memberId());
   }
 
   /** Whether the clock of the responding node is too far from the clock of the asking node. */

@@ -67,11 +67,6 @@ public record Member(String id, InetSocketAddress address, String http, boolean 
     return id + INCARNATION_SEPARATOR + incarnation;
   }
 
-  /** Returns the {@link #memberId} as Ratis takes it. */
-  public static RaftPeerId peerId(String id, String incarnation) {
-    return RaftPeerId.valueOf(memberId(id, incarnation));
-  }
-
   /** Returns the id of the node with this Ratis id. */
   public static String idOf(RaftPeerId peer) {
     return idOf(peer.toString());

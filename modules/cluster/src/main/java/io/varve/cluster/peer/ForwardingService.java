@@ -6,7 +6,6 @@ import io.varve.cluster.proto.ForwardResponse;
 import io.varve.cluster.proto.ForwardResponse.Part;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -14,7 +13,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,9 +45,10 @@ public final class ForwardingService {
     handlers.put(kind, handler);
   }
 
-  /** Returns the gRPC methods. */
-  public List<ServerMethodDefinition<?, ?>> methods() {
-    return PeerMethod.FORWARD.servedBy(
+  /** Adds the gRPC method to a service. */
+  public void addTo(ServerServiceDefinition.Builder service) {
+    service.addMethod(
+        PeerMethod.FORWARD,
         (call, _) -> {
           call.sendHeaders(new Metadata());
           call.request(1);

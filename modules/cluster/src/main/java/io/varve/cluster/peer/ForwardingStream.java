@@ -21,7 +21,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * One gRPC stream, on a connection of its own, that all calls forwarded to a node share. Calls that
  * are ready together share a packet. Thread-safe.
  */
-final class ForwardingStream {
+final class ForwardingStream extends ClientCall.Listener<ForwardResponse> {
   private final Runnable disconnect;
   private final ClientCall<ForwardRequest, ForwardResponse> grpc;
 
@@ -52,9 +52,8 @@ final class ForwardingStream {
     this.disconnect = disconnect;
     this.grpc =
         channel.newCall(
-            PeerMethod.FORWARD.descriptor(),
-            CallOptions.DEFAULT.withMaxInboundMessageSize(Integer.MAX_VALUE));
-    grpc.start(new Responses(), new Metadata());
+            PeerMethod.FORWARD, CallOptions.DEFAULT.withMaxInboundMessageSize(Integer.MAX_VALUE));
+    grpc.start(this, new Metadata());
     grpc.request(1);
   }
 
@@ -135,6 +134,12 @@ final class ForwardingStream {
     }
   }
 
+  @Override
+  public void onMessage(ForwardResponse response) {
+    grpc.request(1);
+    receive(response);
+  }
+
   private synchronized void receive(ForwardResponse response) {
     answeredId = Math.max(answeredId, response.getId());
     ForwardedCall call =
@@ -151,7 +156,8 @@ final class ForwardingStream {
     disconnectIfDone();
   }
 
-  private synchronized void fail(Status status) {
+  @Override
+  public synchronized void onClose(Status status, Metadata trailers) {
     isRetired = true;
     Map<Long, ForwardedCall> failed = Map.copyOf(calls);
     calls.clear();
@@ -165,26 +171,9 @@ final class ForwardingStream {
     disconnect.run();
   }
 
-  private synchronized void connect() {
+  @Override
+  public synchronized void onReady() {
     isConnected = true;
     sendIfConnected();
-  }
-
-  private final class Responses extends ClientCall.Listener<ForwardResponse> {
-    @Override
-    public void onReady() {
-      connect();
-    }
-
-    @Override
-    public void onMessage(ForwardResponse response) {
-      grpc.request(1);
-      receive(response);
-    }
-
-    @Override
-    public void onClose(Status status, Metadata trailers) {
-      fail(status);
-    }
   }
 }

@@ -18,7 +18,6 @@ import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -27,7 +26,6 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -36,8 +34,9 @@ import org.apache.ratis.thirdparty.io.grpc.ClientInterceptors;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
@@ -70,31 +69,32 @@ public final class PeerClient {
   private final IntSupplier storeFormat;
   private final @Nullable GrpcTlsConfig tls;
 
-  /** Creates the client of a node that has no open store. */
-  public PeerClient(ClusterSettings settings, InstantSource clock) {
-    this(settings, clock, () -> 0);
-  }
-
   /**
    * Creates a client; {@code clock} is compared with the clocks of the other nodes, and {@code
-   * storeFormat} returns the format that they must read.
+   * storeFormat} returns the format that they must read, or 0 if no store is open.
    */
   public PeerClient(ClusterSettings settings, InstantSource clock, IntSupplier storeFormat) {
     this.storeFormat = storeFormat;
     this.settings = settings;
     this.clock = clock;
-    this.tls = GrpcConfigKeys.TLS.conf(ClusterSettings.Tls.parameters(settings.tls()));
+    this.tls = settings.tls() == null ? null : settings.tls().config();
   }
 
   /**
-   * Returns the service for handshakes. {@code onCall} receives the id that a calling node claims,
-   * and the address of its connection.
+   * Adds the methods that this class calls to a service.
+   *
+   * @param onCall receives the id that the sender of a handshake claims, and its address
+   * @param onJoin serves {@link #prepareToJoin}
    */
-  public List<ServerMethodDefinition<?, ?>> handshakeService(
-      Supplier<Handshake> handshake, BiConsumer<String, InetAddress> onCall) {
+  public void addTo(
+      ServerServiceDefinition.Builder service,
+      Supplier<HandshakeResponse.Builder> handshake,
+      BiConsumer<String, InetAddress> onCall,
+      Consumer<Map<String, HttpAddress>> onJoin) {
     ServerCallHandler<HandshakeRequest, HandshakeResponse> handler =
-        unaryHandler(_ -> HandshakeCodec.encode(handshake.get(), clock.millis()));
-    return PeerMethod.HANDSHAKE.servedBy(
+        unaryHandler(_ -> handshake.get().setTimeMs(clock.millis()).build());
+    service.addMethod(
+        PeerMethod.HANDSHAKE,
         (call, headers) -> {
           String caller = headers.get(CALLER);
           if (caller != null
@@ -104,15 +104,11 @@ public final class PeerClient {
           }
           return handler.startCall(call, headers);
         });
-  }
-
-  /** Returns the service for {@link #prepareToJoin}. */
-  public static List<ServerMethodDefinition<?, ?>> joinService(
-      Consumer<Map<String, HttpAddress>> prepare) {
-    return PeerMethod.JOIN.servedBy(
+    service.addMethod(
+        PeerMethod.JOIN,
         unaryHandler(
             members -> {
-              prepare.accept(HttpAddress.decode(members));
+              onJoin.accept(HttpAddress.decode(members));
               return Empty.getDefaultInstance();
             }));
   }
@@ -193,7 +189,7 @@ public final class PeerClient {
       throw isUnknown && knowsOnlyOldHandshake(channel) ? VersionCheck.tooOld() : e;
     }
     VersionCheck.require(response.getStoreFormat(), storeFormat.getAsInt());
-    return HandshakeCodec.decode(response, askedMs, clock.millis());
+    return Handshake.decode(response, askedMs, clock.millis());
   }
 
   /** The preceding release knows both handshakes, and may have started between the calls. */
@@ -202,7 +198,7 @@ public final class PeerClient {
         && !responds(channel, PeerMethod.HANDSHAKE, HandshakeRequest.getDefaultInstance());
   }
 
-  private static <Q> boolean responds(Channel channel, PeerMethod<Q, ?> method, Q request) {
+  private static <Q> boolean responds(Channel channel, MethodDescriptor<Q, ?> method, Q request) {
     try {
       var _ = call(channel, method, request, PROBE_TIMEOUT);
       return true;
@@ -222,11 +218,12 @@ public final class PeerClient {
   }
 
   private static <Q, R> R call(
-      Channel channel, PeerMethod<Q, R> method, Q request, Duration timeout) throws IOException {
+      Channel channel, MethodDescriptor<Q, R> method, Q request, Duration timeout)
+      throws IOException {
     CallOptions options =
         CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     try {
-      return ClientCalls.blockingUnaryCall(channel, method.descriptor(), options, request);
+      return ClientCalls.blockingUnaryCall(channel, method, options, request);
     } catch (StatusRuntimeException e) {
       throw new IOException(reason(e, timeout), e);
     }

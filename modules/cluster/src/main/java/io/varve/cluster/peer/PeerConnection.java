@@ -16,6 +16,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -59,7 +60,7 @@ public final class PeerConnection implements AutoCloseable {
   private final RaftPeerId id;
   private final Member member;
   private final PeerClient peerClient;
-  private final Runnable onReturn;
+  private final Consumer<RaftPeerId> onReturn;
   private final Runnable onRefusal;
   private final Thread probing;
 
@@ -84,16 +85,15 @@ public final class PeerConnection implements AutoCloseable {
 
   private volatile @Nullable Handshake handshake;
   private volatile boolean isReachable = true;
-  private volatile int httpPort;
   private volatile boolean isIdle;
+  private volatile int httpPort;
+  private volatile NodeProfile profile = NodeProfile.NONE;
 
   /** Ends the pause between two probes. */
   private final Semaphore wakeUp = new Semaphore(0);
 
   /** When the port began to refuse connections; null unless it has refused the last probe. */
   private volatile @Nullable Long refusedNanos;
-
-  private volatile NodeProfile profile = NodeProfile.NONE;
 
   private volatile @Nullable String refusal;
 
@@ -108,7 +108,11 @@ public final class PeerConnection implements AutoCloseable {
    * again, and {@code onRefusal} when its port begins to refuse connections.
    */
   PeerConnection(
-      RaftPeerId id, Member member, PeerClient peerClient, Runnable onReturn, Runnable onRefusal) {
+      RaftPeerId id,
+      Member member,
+      PeerClient peerClient,
+      Consumer<RaftPeerId> onReturn,
+      Runnable onRefusal) {
     this.id = id;
     this.member = member;
     this.peerClient = peerClient;
@@ -255,8 +259,7 @@ public final class PeerConnection implements AutoCloseable {
         } catch (OutdatedException e) {
           refuse(e);
         } catch (IOException | RuntimeException e) {
-          logFailure(e);
-          recordRefusal(e);
+          recordFailure(e);
         }
         boolean isFirstFailure = isReachable;
         handshake = null;
@@ -285,16 +288,7 @@ public final class PeerConnection implements AutoCloseable {
     refusedNanos = null;
   }
 
-  private void recordRefusal(Exception failure) {
-    if (!(Status.fromThrowable(failure).getCause() instanceof ConnectException)) {
-      refusedNanos = null;
-    } else if (refusedNanos == null) {
-      refusedNanos = System.nanoTime();
-      onRefusal.run();
-    }
-  }
-
-  private void logFailure(Exception failure) {
+  private void recordFailure(Exception failure) {
     if (isReachable && !Thread.currentThread().isInterrupted()) {
       log.info(
           "Cannot reach node {} ({}); retrying every {} ms. Unless it was stopped on purpose, check"
@@ -304,6 +298,12 @@ public final class PeerConnection implements AutoCloseable {
           PROBE_PAUSE.toMillis());
     }
     log.debug("The probe of node {} has failed", member.describe(), failure);
+    if (!(Status.fromThrowable(failure).getCause() instanceof ConnectException)) {
+      refusedNanos = null;
+    } else if (refusedNanos == null) {
+      refusedNanos = System.nanoTime();
+      onRefusal.run();
+    }
   }
 
   /** Resolves the member's name to the address of its last call, if it responds there. */
@@ -356,7 +356,7 @@ public final class PeerConnection implements AutoCloseable {
           log.info("Node {} is reachable again", member.describe());
           isReachable = true;
           disconnect();
-          onReturn.run();
+          onReturn.accept(id);
         }
         if (!isWatched.getAndSet(true)) {
           channel.notifyWhenStateChanged(

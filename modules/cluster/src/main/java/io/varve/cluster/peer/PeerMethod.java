@@ -19,55 +19,65 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import org.apache.ratis.thirdparty.io.grpc.Drainable;
 import org.apache.ratis.thirdparty.io.grpc.KnownLength;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor.MethodType;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 
-/** A gRPC method of {@code cluster.proto}. */
-public record PeerMethod<Q, R>(MethodDescriptor<Q, R> descriptor) {
-  static final PeerMethod<HandshakeRequest, HandshakeResponse> HANDSHAKE =
+/** The gRPC methods of {@code cluster.proto}, and the threads that serve them. */
+public final class PeerMethod {
+  /** The executor for calls that may block. Its threads end when they are idle. */
+  public static final Executor BLOCKING =
+      Executors.newCachedThreadPool(Thread.ofPlatform().name("varve-rpc-", 1).daemon().factory());
+
+  public static final String SERVICE = "varve.cluster.Node";
+
+  static final MethodDescriptor<HandshakeRequest, HandshakeResponse> HANDSHAKE =
       of("Handshake", MethodType.UNARY, HandshakeRequest.parser(), HandshakeResponse.parser());
-  static final PeerMethod<HttpAddressList, Empty> JOIN =
+  static final MethodDescriptor<HttpAddressList, Empty> JOIN =
       of("Join", MethodType.UNARY, HttpAddressList.parser(), Empty.parser());
-  static final PeerMethod<CallRequest, CallResponse> CALLS =
+  static final MethodDescriptor<CallRequest, CallResponse> CALLS =
       of("Calls", MethodType.BIDI_STREAMING, CallRequest.parser(), CallResponse.parser());
-  static final PeerMethod<ForwardRequest, ForwardResponse> FORWARD =
+  static final MethodDescriptor<ForwardRequest, ForwardResponse> FORWARD =
       of("Forward", MethodType.BIDI_STREAMING, ForwardRequest.parser(), ForwardResponse.parser());
-  public static final PeerMethod<StoreRequest, RevisionResponse> REVISION =
+  public static final MethodDescriptor<StoreRequest, RevisionResponse> REVISION =
       of("Revision", MethodType.SERVER_STREAMING, StoreRequest.parser(), RevisionResponse.parser());
-  public static final PeerMethod<StoreRequest, DigestResponse> DIGEST =
+  public static final MethodDescriptor<StoreRequest, DigestResponse> DIGEST =
       of("Digest", MethodType.SERVER_STREAMING, StoreRequest.parser(), DigestResponse.parser());
-  public static final PeerMethod<StoreRequest, Empty> VERDICT =
+  public static final MethodDescriptor<StoreRequest, Empty> VERDICT =
       of("Verdict", MethodType.SERVER_STREAMING, StoreRequest.parser(), Empty.parser());
-  public static final PeerMethod<StoreRequest, CopyResponse> COPY =
+  public static final MethodDescriptor<StoreRequest, CopyResponse> COPY =
       of("Copy", MethodType.SERVER_STREAMING, StoreRequest.parser(), CopyResponse.parser());
 
   /** A handshake whose content is ignored, for {@link VersionCheck}. */
-  static final PeerMethod<Empty, Empty> OLD_HANDSHAKE =
-      named(VersionCheck.OLD_HANDSHAKE, MethodType.UNARY, Empty.parser(), Empty.parser());
+  static final MethodDescriptor<Empty, Empty> OLD_HANDSHAKE =
+      of(VersionCheck.OLD_HANDSHAKE, MethodType.UNARY, Empty.parser(), Empty.parser());
 
-  private static <Q extends MessageLite, R extends MessageLite> PeerMethod<Q, R> of(
+  private PeerMethod() {}
+
+  /** Returns a method of {@link #SERVICE}, unless the name has another service. */
+  private static <Q extends MessageLite, R extends MessageLite> MethodDescriptor<Q, R> of(
       String name, MethodType type, Parser<Q> requests, Parser<R> responses) {
-    return named("varve.cluster.Node/" + name, type, requests, responses);
+    return MethodDescriptor.newBuilder(new Codec<>(requests), new Codec<>(responses))
+        .setType(type)
+        .setFullMethodName(name.contains("/") ? name : SERVICE + "/" + name)
+        .build();
   }
 
-  private static <Q extends MessageLite, R extends MessageLite> PeerMethod<Q, R> named(
-      String name, MethodType type, Parser<Q> requests, Parser<R> responses) {
-    return new PeerMethod<>(
-        MethodDescriptor.newBuilder(new Codec<>(requests), new Codec<>(responses))
-            .setType(type)
-            .setFullMethodName(name)
-            .build());
-  }
-
-  /** Returns the service that consists of this method. */
-  public List<ServerMethodDefinition<?, ?>> servedBy(ServerCallHandler<Q, R> handler) {
-    return List.of(ServerMethodDefinition.create(descriptor, handler));
+  /**
+   * Chooses the thread for a call on the port of the cluster. A {@link PeerStream} stays on the
+   * network thread, because handing its calls to another thread would cost more than the calls
+   * themselves. {@link ForwardingService} starts threads of its own. All other calls may block.
+   */
+  public static @Nullable Executor executorFor(ServerCall<?, ?> call, Metadata headers) {
+    MethodDescriptor<?, ?> method = call.getMethodDescriptor();
+    return method.equals(CALLS) || method.equals(FORWARD) ? null : BLOCKING;
   }
 
   private record Codec<T extends MessageLite>(Parser<T> parser)

@@ -27,8 +27,7 @@ public final class PeerRegistry implements AutoCloseable {
   private final RaftPeerId self;
   private final PeerClient peerClient;
   private final Consumer<RaftPeerId> onReturn;
-
-  private volatile Runnable onRefusal = () -> {};
+  private final Runnable onRefusal;
 
   /** Replaced as a whole, under the lock. */
   private volatile Map<RaftPeerId, PeerConnection> connected = Map.of();
@@ -38,11 +37,13 @@ public final class PeerRegistry implements AutoCloseable {
 
   /**
    * Creates an empty registry. {@code onReturn} is called when a member responds again after it was
-   * unreachable.
+   * unreachable, and {@code onRefusal} when its port begins to refuse connections.
    */
-  public PeerRegistry(RaftPeerId self, PeerClient peerClient, Consumer<RaftPeerId> onReturn) {
+  public PeerRegistry(
+      RaftPeerId self, PeerClient peerClient, Consumer<RaftPeerId> onReturn, Runnable onRefusal) {
     this.self = self;
     this.onReturn = onReturn;
+    this.onRefusal = onRefusal;
     this.peerClient = peerClient;
   }
 
@@ -61,20 +62,14 @@ public final class PeerRegistry implements AutoCloseable {
       Member located = locator.apply(member);
       PeerConnection known = gone.get(id);
       boolean isKnown = known != null && known.member().address().equals(located.address());
-      next.put(id, isKnown ? gone.remove(id) : connect(id, located));
+      next.put(
+          id,
+          isKnown
+              ? gone.remove(id)
+              : new PeerConnection(id, located, peerClient, onReturn, onRefusal));
     }
     connected = Map.copyOf(next);
     gone.values().forEach(PeerConnection::close);
-  }
-
-  private PeerConnection connect(RaftPeerId id, Member member) {
-    return new PeerConnection(
-        id, member, peerClient, () -> onReturn.accept(id), () -> onRefusal.run());
-  }
-
-  /** Calls {@code refused} when the port of a member begins to refuse connections. */
-  public void onRefusal(Runnable refused) {
-    onRefusal = refused;
   }
 
   /** The profiles that the members have last reported, including members that are down. */

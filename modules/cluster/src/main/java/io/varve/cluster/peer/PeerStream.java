@@ -4,17 +4,16 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.cluster.proto.CallRequest;
 import io.varve.cluster.proto.CallResponse;
 import io.varve.cluster.proto.PeerCall;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
+import java.util.function.Function;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.Context;
-import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
@@ -55,7 +54,7 @@ public final class PeerStream {
     try {
       this.requests =
           ClientCalls.asyncBidiStreamingCall(
-              channel.newCall(PeerMethod.CALLS.descriptor(), CallOptions.DEFAULT), new Responses());
+              channel.newCall(PeerMethod.CALLS, CallOptions.DEFAULT), new Responses());
     } finally {
       Context.ROOT.detach(callers);
     }
@@ -113,37 +112,36 @@ public final class PeerStream {
     }
   }
 
-  /**
-   * Returns the service of the node {@code self}. Each handler gets the term of the caller, and
-   * must not block.
-   */
-  public static List<ServerMethodDefinition<?, ?>> service(
-      RaftPeerId self, Map<PeerCall, LongFunction<CompletableFuture<Long>>> handlers) {
-    return PeerMethod.CALLS.servedBy(
+  /** Adds the method of the node {@code self} to a service. The handler must not block. */
+  public static void addTo(
+      ServerServiceDefinition.Builder service,
+      RaftPeerId self,
+      Function<CallRequest, CompletableFuture<Long>> handler) {
+    service.addMethod(
+        PeerMethod.CALLS,
         ServerCalls.asyncBidiStreamingCall(
             responses -> {
               // With a handler, a response to a caller that has gone is dropped.
               ((ServerCallStreamObserver<CallResponse>) responses).setOnCancelHandler(() -> {});
-              return new Requests(self, handlers, responses);
+              return new Requests(self, handler, responses);
             }));
   }
 
   private record Requests(
       RaftPeerId self,
-      Map<PeerCall, LongFunction<CompletableFuture<Long>>> handlers,
+      Function<CallRequest, CompletableFuture<Long>> handler,
       StreamObserver<CallResponse> responses)
       implements StreamObserver<CallRequest> {
     @Override
     public void onNext(CallRequest request) {
       long id = request.getId();
-      var handler = handlers.get(request.getCall());
-      if (handler == null || !request.getRecipient().equals(self.toString())) {
-        respond(id, NONE);
-      } else {
+      if (request.getRecipient().equals(self.toString())) {
         var _ =
             handler
-                .apply(request.getArgument())
+                .apply(request)
                 .whenComplete((value, error) -> respond(id, error == null ? value : NONE));
+      } else {
+        respond(id, NONE);
       }
     }
 

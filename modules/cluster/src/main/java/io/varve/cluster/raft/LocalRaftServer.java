@@ -9,9 +9,9 @@ import io.varve.cluster.model.HttpAddress;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.RaftView.Health;
 import io.varve.cluster.model.StartRefusedException;
-import io.varve.cluster.peer.PeerServices;
+import io.varve.cluster.peer.PeerMethod;
 import io.varve.cluster.peer.PeerStream;
-import io.varve.cluster.peer.RpcExecutorSupplier;
+import io.varve.cluster.proto.HandshakeResponse;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.StoreException;
 import java.io.IOException;
@@ -52,8 +52,10 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.StateMachine;
-import org.apache.ratis.thirdparty.io.grpc.ServerMethodDefinition;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.util.MutableHandlerRegistry;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The Ratis server of this node, with at most one Raft group. Thread-safe. */
@@ -68,8 +70,7 @@ public final class LocalRaftServer implements AutoCloseable {
   private final Supplier<StateMachine> stateMachines;
   private final LeaderRequestCheck leaderCheck;
   private final MemberAddresses addresses;
-  private final PeerServices services = new PeerServices();
-  private final HttpAddresses httpAddresses;
+  private final MutableHandlerRegistry services = new MutableHandlerRegistry();
   private final RaftPeerId id;
   private final String incarnation;
   private final String process = UUID.randomUUID().toString();
@@ -101,10 +102,10 @@ public final class LocalRaftServer implements AutoCloseable {
             UUID.nameUUIDFromBytes(settings.clusterName().getBytes(StandardCharsets.UTF_8)));
     this.stateMachines = stateMachines;
     this.leaderCheck = leaderCheck;
-    this.httpAddresses = new HttpAddresses(settings.directory());
     this.addresses = new MemberAddresses(settings.directory());
-    this.incarnation = IncarnationFile.of(settings.directory());
-    this.id = Member.peerId(settings.nodeId(), incarnation);
+    RaftFiles files = new RaftFiles(settings.directory());
+    this.incarnation = files.incarnation().orElseGet(files::createIncarnation);
+    this.id = RaftPeerId.valueOf(Member.memberId(settings.nodeId(), incarnation));
     this.server = start();
   }
 
@@ -113,12 +114,9 @@ public final class LocalRaftServer implements AutoCloseable {
     return id;
   }
 
-  /**
-   * Adds a service on the port of the cluster. The service stays registered when the server is
-   * restarted.
-   */
-  public void serve(List<ServerMethodDefinition<?, ?>> service) {
-    services.add(service);
+  /** Serves these methods on the port of the cluster, also after a restart of the server. */
+  public void serve(ServerServiceDefinition service) {
+    services.addService(service);
   }
 
   /** Exchanges no more Raft requests with a node while {@code test} holds for it. */
@@ -126,15 +124,15 @@ public final class LocalRaftServer implements AutoCloseable {
     isRefused = test;
   }
 
-  /** Returns the handshake, in which this node describes itself to other nodes. */
-  public Handshake handshake() {
-    return Handshake.of(
-        settings,
-        incarnation,
-        process,
-        division() == null
-            ? null
-            : members().stream().map(peer -> peer.getId().toString()).toList());
+  /** Returns the unique id of this process. */
+  public String process() {
+    return process;
+  }
+
+  /** Returns the part of this node's handshake that tells its identity and its members. */
+  public HandshakeResponse.Builder describe() {
+    List<String> ids = division() == null ? null : RaftSampler.ids(members());
+    return Handshake.describe(settings, incarnation, process, ids);
   }
 
   /** Starts a server, with the Raft group in its directory if there is one. */
@@ -161,13 +159,16 @@ public final class LocalRaftServer implements AutoCloseable {
   }
 
   private Parameters parameters() {
-    Parameters parameters = ClusterSettings.Tls.parameters(settings.tls());
-    GrpcTlsConfig tls = GrpcConfigKeys.TLS.conf(parameters);
+    Parameters parameters = new Parameters();
+    GrpcTlsConfig tls = settings.tls() == null ? null : settings.tls().config();
+    if (tls != null) {
+      GrpcConfigKeys.TLS.setConf(parameters, tls);
+    }
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (server, _) -> {
           server.fallbackHandlerRegistry(services);
-          server.directExecutor().callExecutor(new RpcExecutorSupplier());
+          server.directExecutor().callExecutor(PeerMethod::executorFor);
           // Firewalls drop idle connections, and those for entries are idle without writes.
           server.keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
           return tls == null
@@ -177,13 +178,9 @@ public final class LocalRaftServer implements AutoCloseable {
     return parameters;
   }
 
-  private interface Call<T> {
-    T run() throws IOException;
-  }
-
-  private static <T> T call(String operation, Call<T> call) {
+  private static <T> T call(String operation, CheckedSupplier<T, IOException> call) {
     try {
-      return call.run();
+      return call.get();
     } catch (IOException | CompletionException e) {
       Throwable cause = e instanceof CompletionException ? e.getCause() : e;
       throw switch (cause) {
@@ -228,13 +225,9 @@ public final class LocalRaftServer implements AutoCloseable {
     return movedAtStart.equals(addresses.moved()) ? Health.RUNNING : Health.OUTDATED;
   }
 
-  public HttpAddresses httpAddresses() {
-    return httpAddresses;
-  }
-
   /** Stores the HTTP address of a joining node, and returns the node as the Raft log records it. */
   public RaftPeer peerOf(Member node, String memberId) {
-    httpAddresses.store(Map.of(memberId, node.httpAddress()));
+    addresses.storeHttp(Map.of(memberId, node.httpAddress()));
     return node.toPeer(memberId);
   }
 
@@ -244,8 +237,8 @@ public final class LocalRaftServer implements AutoCloseable {
 
   /** Returns a member of the Raft log, which may be this node, at its current address. */
   public Member locate(RaftPeer member) {
-    return httpAddresses
-        .memberOf(member)
+    return addresses
+        .asJoined(member)
         .at(member.getId().equals(id) ? settings.self().address() : addresses.locate(member));
   }
 
@@ -366,7 +359,7 @@ public final class LocalRaftServer implements AutoCloseable {
             .setServerRequest(header(id, member))
             .setPreVote(true)
             .build();
-    RpcExecutorSupplier.BLOCKING.execute(
+    PeerMethod.BLOCKING.execute(
         () -> {
           try {
             var _ = server.ratis().getServerRpc().requestVote(request);
@@ -400,17 +393,15 @@ public final class LocalRaftServer implements AutoCloseable {
             });
   }
 
-  /**
-   * Sends a request to this node as the leader. Writes keep their order if one thread submits them.
-   */
-  public CompletableFuture<RaftClientReply> submit(RaftClientRequest.Type type, Message message) {
+  /** Proposes an entry as the leader. Entries keep their order if one thread submits them. */
+  public CompletableFuture<RaftClientReply> submit(Message message) {
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
             .setClientId(clientId)
             .setServerId(id)
             .setGroupId(groupId)
-            .setCallId(calls.incrementAndGet())
-            .setType(type)
+            .setCallId(nextCallId())
+            .setType(RaftClientRequest.writeRequestType())
             .setMessage(message)
             .build();
     try {
@@ -443,27 +434,24 @@ public final class LocalRaftServer implements AutoCloseable {
 
   /** Removes the Raft group of this node, with its log. */
   public void removeRaftGroup() {
-    manageGroup(
-        "remove the Raft group of this node",
-        GroupManagementRequest.newRemove(clientId, id, nextCallId(), groupId, true, false));
+    var request =
+        GroupManagementRequest.newRemove(clientId, id, nextCallId(), groupId, true, false);
+    requireSuccess(
+        "remove the Raft group of this node", () -> server.ratis().groupManagement(request));
   }
 
   /** Waits to be made a member of the cluster. */
   public void prepareToJoin(Map<String, HttpAddress> members) {
-    httpAddresses.store(members);
+    addresses.storeHttp(members);
     if (division() == null) {
       addRaftGroup(RaftGroup.valueOf(groupId));
     }
   }
 
   private void addRaftGroup(RaftGroup members) {
-    manageGroup(
-        "create the Raft group on this node",
-        GroupManagementRequest.newAdd(clientId, id, nextCallId(), members));
-  }
-
-  private void manageGroup(String operation, GroupManagementRequest request) {
-    requireSuccess(operation, () -> server.ratis().groupManagement(request));
+    var request = GroupManagementRequest.newAdd(clientId, id, nextCallId(), members);
+    requireSuccess(
+        "create the Raft group on this node", () -> server.ratis().groupManagement(request));
   }
 
   /**
@@ -473,13 +461,10 @@ public final class LocalRaftServer implements AutoCloseable {
    */
   public void setMembers(List<RaftPeer> members) {
     requireSingleChange(members(), members);
-    SetConfigurationRequest.Arguments changed =
+    var changed =
         SetConfigurationRequest.Arguments.newBuilder().setServersInNewConf(members).build();
-    reconfigure(
-        "change the members",
-        () ->
-            server.setConfiguration(
-                new SetConfigurationRequest(clientId, id, groupId, nextCallId(), changed)));
+    var request = new SetConfigurationRequest(clientId, id, groupId, nextCallId(), changed);
+    reconfigure("change the members", () -> server.setConfiguration(request));
   }
 
   /**
@@ -501,14 +486,12 @@ public final class LocalRaftServer implements AutoCloseable {
    */
   public void transferLeadership(@Nullable String to) {
     RaftPeerId next = to == null ? null : RaftPeerId.valueOf(to);
+    var request =
+        new TransferLeadershipRequest(
+            clientId, id, groupId, nextCallId(), next, TRANSFER_TIMEOUT_MS);
     reconfigure(
         to == null ? "transfer leadership" : "transfer leadership to node " + Member.idOf(to),
-        () ->
-            server
-                .ratis()
-                .transferLeadership(
-                    new TransferLeadershipRequest(
-                        clientId, id, groupId, nextCallId(), next, TRANSFER_TIMEOUT_MS)));
+        () -> server.ratis().transferLeadership(request));
   }
 
   private long nextCallId() {
@@ -520,7 +503,8 @@ public final class LocalRaftServer implements AutoCloseable {
    * because Ratis also reports a failure when it merely stops waiting, in which case the change may
    * still take effect.
    */
-  private static void reconfigure(String operation, Call<RaftClientReply> call) {
+  private static void reconfigure(
+      String operation, CheckedSupplier<RaftClientReply, IOException> call) {
     try {
       requireSuccess(operation, call);
     } catch (StoreException e) {
@@ -528,7 +512,8 @@ public final class LocalRaftServer implements AutoCloseable {
     }
   }
 
-  private static void requireSuccess(String operation, Call<RaftClientReply> call) {
+  private static void requireSuccess(
+      String operation, CheckedSupplier<RaftClientReply, IOException> call) {
     RaftClientReply reply = call(operation, call);
     if (!reply.isSuccess()) {
       Exception why = reply.getException();

@@ -39,7 +39,7 @@ public final class MemberLocator {
 
   /** Waits up to a few seconds for each address that it tries. Throws {@code STORAGE_IO}. */
   public void runOnce() {
-    node.httpAddresses().store(Map.of()); // what handshakes have told
+    node.addresses().storeHttp(Map.of()); // what handshakes have told
 
     List<String> failures = new ArrayList<>();
     for (RaftPeer member : node.members()) {
@@ -58,7 +58,7 @@ public final class MemberLocator {
   private void search(RaftPeer member, List<String> failures) {
     Member known = node.locate(member);
     List<Member> candidates =
-        Stream.concat(settings.listed().stream(), Stream.of(node.httpAddresses().memberOf(member)))
+        Stream.concat(settings.listed().stream(), Stream.of(node.addresses().asJoined(member)))
             .filter(each -> each.id().equals(known.id()) && !each.address().equals(known.address()))
             .toList();
     for (Member candidate : candidates) {

@@ -129,7 +129,7 @@ public final class RaftSampler {
     return new Quorum(ids(members.getCurrentPeers()), ids(members.getPreviousPeers()));
   }
 
-  private static List<String> ids(Collection<RaftPeer> members) {
+  static List<String> ids(Collection<RaftPeer> members) {
     return members.stream().map(each -> each.getId().toString()).toList();
   }
 }

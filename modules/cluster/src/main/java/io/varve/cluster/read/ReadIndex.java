@@ -100,17 +100,16 @@ public final class ReadIndex {
     Quorum members = RaftSampler.quorumOf(division.getRaftConf());
     QuorumCounter quorum = new QuorumCounter(members);
     for (String voter : members.voters()) {
-      var _ =
-          isInTerm(RaftPeerId.valueOf(voter), term)
-              .whenComplete((agrees, error) -> quorum.count(voter, error == null && agrees));
+      RaftPeerId id = RaftPeerId.valueOf(voter);
+      if (id.equals(node.id())) {
+        quorum.count(voter, true);
+      } else {
+        var _ =
+            peers
+                .call(id, PeerCall.TERM, term)
+                .whenComplete((its, error) -> quorum.count(voter, error == null && its == term));
+      }
     }
     return quorum.result().thenApply(agrees -> agrees ? term : NONE);
-  }
-
-  private CompletableFuture<Boolean> isInTerm(RaftPeerId voter, long term) {
-    if (voter.equals(node.id())) {
-      return CompletableFuture.completedFuture(true);
-    }
-    return peers.call(voter, PeerCall.TERM, term).thenApply(its -> its == term);
   }
 }

@@ -31,10 +31,6 @@ final class ArrivingSnapshots {
   @GuardedBy("this")
   private List<Path> ended = List.of();
 
-  /** The id of the transfer whose chunk Ratis is handling. */
-  @GuardedBy("this")
-  private String requestId = "";
-
   /** The sizes of the files when {@link #hasFiles} last saw them change. */
   @GuardedBy("this")
   private Map<Path, Long> sizes = Map.of();
@@ -49,16 +45,6 @@ final class ArrivingSnapshots {
 
   Path directory() {
     return directory;
-  }
-
-  /** Notes the transfer to which the next chunk belongs. */
-  synchronized void noteChunkOf(String transferId) {
-    requestId = transferId;
-  }
-
-  /** Returns the subdirectory in which Ratis collects the transfer of the last chunk. */
-  synchronized Path currentTransfer() {
-    return directory.resolve("snapshot-" + requestId);
   }
 
   /**

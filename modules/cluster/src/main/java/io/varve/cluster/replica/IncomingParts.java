@@ -19,33 +19,11 @@ import org.jspecify.annotations.Nullable;
 public final class IncomingParts {
   private volatile @Nullable Collected open;
 
-  private static final class Collected {
-    final long term;
-    final long id;
-    final RunBuilder received = new RunBuilder();
+  /** The number of writes in the parts so far. */
+  private int count;
 
-    /** All writes, if this process has sent them, and therefore needs no copy. */
-    final @Nullable List<Write> own;
-
-    int count;
-
-    Collected(long term, long id, @Nullable List<Write> own) {
-      this.term = term;
-      this.id = id;
-      this.own = own;
-    }
-
-    void add(RaftEntry.Part part) {
-      count += part.writes().size();
-      if (own == null) {
-        part.writes().forEach(received::add);
-      }
-    }
-
-    List<Write> writes() {
-      return own != null ? own : received.build();
-    }
-  }
+  /** {@code own} has all writes if this process has sent them, and therefore needs no copy. */
+  private record Collected(long term, long id, @Nullable List<Write> own, RunBuilder received) {}
 
   /** Whether parts wait for their commit. */
   boolean isOpen() {
@@ -62,19 +40,26 @@ public final class IncomingParts {
     if (part == null) {
       return entry.records();
     }
-    Collected all = part.offset() == 0 ? new Collected(entry.term(), part.id(), own) : open;
-    if (all == null
+    Collected all = open;
+    if (part.offset() == 0) {
+      all = new Collected(entry.term(), part.id(), own, new RunBuilder());
+    } else if (all == null
         || all.term != entry.term()
         || all.id != part.id()
-        || all.count != part.offset()) {
+        || count != part.offset()) {
       clear();
       return List.of();
     }
-    all.add(part);
+    count = part.offset() + part.writes().size();
+    if (all.own == null) {
+      part.writes().forEach(all.received::add);
+    }
     open = part.writes().isEmpty() ? null : all;
-    return entry.records().isEmpty()
-        ? List.of()
-        : List.of(((Commit) entry.records().getFirst()).with(all.writes()));
+    if (entry.records().isEmpty()) {
+      return List.of();
+    }
+    Commit commit = (Commit) entry.records().getFirst();
+    return List.of(commit.with(all.own != null ? all.own : all.received.build()));
   }
 
   /** Drops the parts of another term, whose commit can no longer follow. */

@@ -68,10 +68,6 @@ public final class Proposal implements Message {
     waiting.forEach(each -> each.done().done(each.batch().getLast().revision()));
   }
 
-  void failed(Throwable cause) {
-    waiting().forEach(each -> each.failed(cause));
-  }
-
   List<AppendCallback> waiting() {
     return waiting.stream().map(RaftCommitLog.Appended::done).toList();
   }

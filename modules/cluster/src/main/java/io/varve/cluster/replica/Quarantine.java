@@ -1,6 +1,7 @@
 package io.varve.cluster.replica;
 
 import io.varve.cluster.model.ClusterSettings;
+import io.varve.cluster.raft.RaftFiles;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
@@ -232,16 +233,10 @@ public final class Quarantine {
    * read.
    */
   AppliedIndex position() {
-    try {
-      byte[] content = Files.readAllBytes(positionFile);
-      AppliedIndex found =
-          AppliedIndex.read(ByteBuffer.wrap(Arrays.copyOf(content, AppliedIndex.ROW_BYTES)));
-      return Arrays.equals(content, encode(found)) ? found : AppliedIndex.START;
-    } catch (NoSuchFileException _) {
-      return AppliedIndex.START;
-    } catch (IOException e) {
-      throw StoreErrors.io("read " + positionFile, String.valueOf(e.getMessage()), e);
-    }
+    byte[] content = RaftFiles.read(positionFile, Files::readAllBytes).orElse(new byte[0]);
+    AppliedIndex found =
+        AppliedIndex.read(ByteBuffer.wrap(Arrays.copyOf(content, AppliedIndex.ROW_BYTES)));
+    return Arrays.equals(content, encode(found)) ? found : AppliedIndex.START;
   }
 
   /** Writes the position of the store to stable storage. One thread at a time. */

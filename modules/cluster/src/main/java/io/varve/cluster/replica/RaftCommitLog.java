@@ -353,7 +353,7 @@ public final class RaftCommitLog implements CommitLog {
 
           @Override
           public void failed(Throwable cause) {
-            proposal.failed(cause);
+            proposal.waiting().forEach(each -> each.failed(cause));
             completed(proposal);
             fail(cause);
           }

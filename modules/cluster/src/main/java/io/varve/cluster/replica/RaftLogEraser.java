@@ -20,7 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -36,7 +35,6 @@ import org.apache.ratis.server.raftlog.RaftLog;
  */
 public final class RaftLogEraser {
   private static final int PADDING_BYTES = 1 << 20;
-  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
 
   /**
    * How long the leader keeps its log for a follower that responds, so that the follower needs no
@@ -92,7 +90,6 @@ public final class RaftLogEraser {
     return peers
         .call(id, PeerCall.ERASED_TO, node.term())
         .thenAccept(revision -> reports.merge(id, revision, Math::max))
-        .orTimeout(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(_ -> null);
   }
 
@@ -148,7 +145,7 @@ public final class RaftLogEraser {
     Message padding = RaftEntry.padding(PADDING_BYTES);
     for (int bytes = 0; bytes <= RaftOptions.MAX_SEGMENT_BYTES; bytes += PADDING_BYTES) {
       boolean isCommitted =
-          node.submit(RaftClientRequest.writeRequestType(), padding)
+          node.submit(padding)
               .orTimeout(FOLLOWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
               .handle((reply, _) -> reply != null && reply.isSuccess())
               .join();

@@ -173,7 +173,10 @@ public final class RaftStateMachine extends BaseStateMachine {
       leases.await(position.getTerm(), position.getIndex());
       ByteString content = entry.getStateMachineLogEntry().getLogData();
       if (local != null || RaftEntry.hasRecords(content)) {
-        store.apply(position, local == null ? decode(entry) : local.entry(), local);
+        store.apply(
+            position,
+            local == null ? RaftEntry.decode(content.asReadOnlyByteBuffer()) : local.entry(),
+            local);
       } else if (RaftEntry.formatIn(content) != 0) {
         store.raiseFormat(position, RaftEntry.formatIn(content));
       } else {
@@ -251,9 +254,5 @@ public final class RaftStateMachine extends BaseStateMachine {
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
     listener.onChange();
-  }
-
-  private static RaftEntry decode(LogEntryProto entry) {
-    return RaftEntry.decode(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
   }
 }

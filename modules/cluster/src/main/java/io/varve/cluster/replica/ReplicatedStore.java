@@ -55,6 +55,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
 
   private static final long RETRY_MS = 100;
 
+  private final Path dataDirectory;
   private final FollowerStoreInstaller replacer;
   private final SnapshotTransfer snapshots;
   private final ExecutorService proposing = thread("varve-propose");
@@ -104,6 +105,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
    * @param dataDirectory the data directory, with the engine's files in {@code db}
    */
   public ReplicatedStore(Path dataDirectory, ClusterSettings settings) {
+    this.dataDirectory = dataDirectory.toAbsolutePath().normalize();
     this.replacer = new FollowerStoreInstaller(this, dataDirectory);
     this.quarantine = new Quarantine(dataDirectory, settings);
     this.divergence = new DivergenceMarker(settings);
@@ -234,7 +236,7 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
   @Override
   public void prepare() {
     divergence.requireNoneRecorded();
-    snapshots.recover();
+    SnapshotRecovery.run(dataDirectory);
     quarantine.prepare();
   }
 
@@ -420,32 +422,21 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
 
   /** Applies the records that the store lacks; throws as {@link Replica#apply} does. */
   public static void apply(List<LogRecord> records, Replica replica) {
-    List<LogRecord> missing = above(replica.applied().value(), records);
-    if (!missing.isEmpty()) {
-      replica.apply(missing);
-    }
-  }
-
-  private static List<LogRecord> above(long revision, List<LogRecord> records) {
+    long revision = replica.applied().value();
     int from = 0;
     while (from < records.size() && records.get(from).revision() <= revision) {
       from++;
     }
-    if (from < records.size() && records.get(from).previous() != revision) {
+    if (from == records.size()) {
+      return;
+    }
+    if (records.get(from).previous() != revision) {
       throw StoreErrors.corrupted(
           "the Raft log continues after revision %s, but the store ends at revision %s."
               .formatted(records.get(from).previous(), revision),
           null);
     }
-    return records.subList(from, records.size());
-  }
-
-  private RaftCommitLog log() {
-    RaftCommitLog open = current;
-    if (open == null) {
-      throw StoreErrors.unavailable("The store is not open. Try again later.");
-    }
-    return open;
+    replica.apply(records.subList(from, records.size()));
   }
 
   private void pause() {
@@ -484,7 +475,10 @@ public final class ReplicatedStore implements LogReplication, AutoCloseable {
                 .formatted(replica.applied(), decided),
             null);
       }
-      RaftCommitLog writing = log();
+      RaftCommitLog writing = current;
+      if (writing == null) {
+        throw StoreErrors.unavailable("The store is not open. Try again later.");
+      }
       writing.lead(right);
       if (!replica.lead()) {
         throw StoreErrors.unavailable(sessions().stateReason());

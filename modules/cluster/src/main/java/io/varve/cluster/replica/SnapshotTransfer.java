@@ -59,7 +59,9 @@ final class SnapshotTransfer implements StateMachineStorage, SnapshotChunkListen
   @GuardedBy("changing")
   private @Nullable Snapshot outgoing;
 
-  /** The size of the snapshot that is arriving, according to its last chunk. */
+  /** The transfer whose chunk Ratis is handling, and the size that this chunk announces. */
+  private volatile String requestId = "";
+
   private volatile long announcedBytes;
 
   /** A snapshot with its files; {@code usedNanos} is when they were last asked for. */
@@ -93,22 +95,18 @@ final class SnapshotTransfer implements StateMachineStorage, SnapshotChunkListen
     this.creator = creator;
   }
 
-  /**
-   * Installs a snapshot that has arrived, if that has not happened yet, and deletes all other
-   * leftover files. Must be called before the store is opened.
-   */
-  void recover() {
-    SnapshotRecovery.run(dataDirectory);
-  }
-
   /** Syncs each file when the next one begins, so that no chunk waits for the whole store. */
   @Override
   public void beforeChunk(SnapshotChunkProto chunk) throws IOException {
-    arriving.noteChunkOf(chunk.getRequestId());
+    requestId = chunk.getRequestId();
     announcedBytes = chunk.getTotalSize();
     if (chunk.getFileChunksList().stream().anyMatch(file -> file.getOffset() == 0)) {
-      ArrivingSnapshots.syncCompleteFiles(arriving.currentTransfer().resolve(SENT));
+      ArrivingSnapshots.syncCompleteFiles(arrivingDatabase());
     }
+  }
+
+  private Path arrivingDatabase() {
+    return arriving.directory().resolve("snapshot-" + requestId, SENT);
   }
 
   /**
@@ -116,7 +114,7 @@ final class SnapshotTransfer implements StateMachineStorage, SnapshotChunkListen
    * follows.
    */
   void persistArrived() {
-    Path database = arriving.currentTransfer().resolve(SENT);
+    Path database = arrivingDatabase();
     try {
       ArrivingSnapshots.syncCompleteFiles(database);
       requireComplete(database);

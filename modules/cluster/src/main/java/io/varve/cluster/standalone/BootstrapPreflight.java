@@ -42,7 +42,7 @@ public final class BootstrapPreflight {
     Thread interrupter = new Thread(Thread.currentThread()::interrupt, "varve-preflight-stop");
     Runtime.getRuntime().addShutdownHook(interrupter);
     try {
-      boolean isNew = awaitOtherNodes(settings, new PeerClient(settings, clock));
+      boolean isNew = awaitOtherNodes(settings, new PeerClient(settings, clock, () -> 0));
       Runtime.getRuntime().removeShutdownHook(interrupter);
       return isNew;
     } catch (InterruptedException _) {
@@ -92,7 +92,7 @@ public final class BootstrapPreflight {
    * changes nothing on any node.
    */
   public static @Nullable String obstacle(ClusterSettings settings, InstantSource clock) {
-    PeerClient peerClient = new PeerClient(settings, clock);
+    PeerClient peerClient = new PeerClient(settings, clock, () -> 0);
     Handshake own = Handshake.outsideOfCluster(settings);
     List<String> obstacles = new ArrayList<>();
     if (!settings.listed().getFirst().id().equals(settings.nodeId())) {

@@ -3,9 +3,8 @@ package io.varve.cluster.standalone;
 import io.varve.cluster.corrections.TornWriteRepair;
 import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.Member;
-import io.varve.cluster.raft.BootstrapFiles;
-import io.varve.cluster.raft.IncarnationFile;
 import io.varve.cluster.raft.RaftEntry;
+import io.varve.cluster.raft.RaftFiles;
 import io.varve.cluster.raft.RaftSegment;
 import io.varve.cluster.replica.AppliedIndex;
 import io.varve.cluster.replica.DivergenceMarker;
@@ -104,7 +103,7 @@ public final class ForceStandalone {
    * node has lost its disk and only they have the data.
    */
   public boolean needsOtherNodes() {
-    return hasMembers() ? !isLastMember() : !new BootstrapFiles(directory).awaited().isEmpty();
+    return hasMembers() ? !isLastMember() : !new RaftFiles(directory).awaited().isEmpty();
   }
 
   boolean hasMembers() {
@@ -113,12 +112,10 @@ public final class ForceStandalone {
 
   /** The log of a node that has removed itself, or is still joining, lists only another node. */
   private boolean isLastMember() {
-    return IncarnationFile.read(directory).filter(this::isOnlyMember).isPresent();
-  }
-
-  private boolean isOnlyMember(String incarnation) {
-    return Stream.concat(members.getPeersList().stream(), members.getOldPeersList().stream())
-        .allMatch(peer -> Member.hasIncarnation(peer.getId().toStringUtf8(), incarnation));
+    String incarnation = new RaftFiles(directory).incarnation().orElse(null);
+    return incarnation != null
+        && Stream.concat(members.getPeersList().stream(), members.getOldPeersList().stream())
+            .allMatch(peer -> Member.hasIncarnation(peer.getId().toStringUtf8(), incarnation));
   }
 
   private <T> Stream<T> files(Function<Path, @Nullable T> match) throws IOException {
@@ -176,7 +173,8 @@ public final class ForceStandalone {
         store.raiseFormat(StoreFormat.NEWEST); // as a single store has, and the log may need
         catchUp(replica);
         boolean isFlushed = flushUnlessDamaged(store);
-        if (isFlushed && mayLackCommits()) {
+        // Only the last member of a cluster knows that it has all commits, and only from its log.
+        if (isFlushed && !(hasMembers() && isLastMember())) {
           toRestore = replica.applied();
         } else {
           replica.deletePosition();
@@ -194,11 +192,6 @@ public final class ForceStandalone {
     if (Files.exists(directory)) {
       RaftDirectoryRemoval.run(directory);
     }
-  }
-
-  /** Only the last member of a cluster knows that it has all commits, and only from its log. */
-  private boolean mayLackCommits() {
-    return !hasMembers() || !isLastMember();
   }
 
   /** The log of a store that has diverged may have the entries of another history. */

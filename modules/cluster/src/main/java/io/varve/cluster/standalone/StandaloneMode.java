@@ -17,36 +17,21 @@ import org.slf4j.LoggerFactory;
  * standalone stays standalone, even across restarts, until the file lists more nodes and those
  * nodes are waiting for this store. This class loads no class of Ratis while there is no Raft log
  * and only one node is listed.
+ *
+ * @param settings returns the settings that the store would have as a node; if the store cannot be
+ *     a node, throws an exception whose message has the reason and the remedy
  */
-public final class StandaloneMode {
+public record StandaloneMode(
+    Path dataDirectory,
+    DesiredMembersFile file,
+    Supplier<ClusterSettings> settings,
+    InstantSource clock) {
   private static final Logger log = LoggerFactory.getLogger(StandaloneMode.class);
 
   /** Exists while the store is to start standalone, whatever its members file lists. */
   private static final String MARKER = "STANDALONE";
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-
-  private final Path marker;
-  private final DesiredMembersFile file;
-  private final Supplier<ClusterSettings> settings;
-  private final InstantSource clock;
-
-  /**
-   * Creates the mode of a store that has started standalone.
-   *
-   * @param settings returns the settings that the store would have as a node; if the store cannot
-   *     be a node, throws an exception whose message has the reason and the remedy
-   */
-  public StandaloneMode(
-      Path dataDirectory,
-      DesiredMembersFile file,
-      Supplier<ClusterSettings> settings,
-      InstantSource clock) {
-    this.marker = dataDirectory.resolve(MARKER);
-    this.file = file;
-    this.settings = settings;
-    this.clock = clock;
-  }
 
   /**
    * Returns whether the process starts standalone. The process starts as a node of a cluster if its
@@ -71,7 +56,12 @@ public final class StandaloneMode {
    */
   public boolean awaitEnd() throws InterruptedException {
     deleteNewStoreMarker();
-    writeMarker();
+    Path marker = dataDirectory.resolve(MARKER);
+    try {
+      Files.write(marker, new byte[0]);
+    } catch (IOException e) {
+      log.debug("Cannot write {}; a restart will wait for the nodes listed by then", marker, e);
+    }
     awaitOtherNodes();
     try {
       Files.deleteIfExists(marker);
@@ -95,14 +85,6 @@ public final class StandaloneMode {
           "Cannot delete {}. Remove it before this server becomes a cluster; the Helm chart does"
               + " that by itself",
           file.newStoreMarker());
-    }
-  }
-
-  private void writeMarker() {
-    try {
-      Files.write(marker, new byte[0]);
-    } catch (IOException e) {
-      log.debug("Cannot write {}; a restart will wait for the nodes listed by then", marker, e);
     }
   }
 

@@ -5,7 +5,6 @@ import io.varve.cluster.model.ClusterSettings;
 import io.varve.cluster.model.ClusterStatus;
 import io.varve.cluster.model.ClusterStatus.MemberStatus;
 import io.varve.cluster.model.Handshake;
-import io.varve.cluster.model.HttpAddress;
 import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
 import io.varve.cluster.peer.PeerConnection;
@@ -83,7 +82,8 @@ public final class ClusterMonitor {
       return;
     }
     RaftConfiguration members = division.getRaftConf();
-    if (members.getPreviousPeers().isEmpty() && isCommitted(members, division)) {
+    if (members.getPreviousPeers().isEmpty()
+        && members.getLogEntryIndex() <= division.getRaftLog().getLastCommittedIndex()) {
       committedMembers = members.getCurrentPeers();
     }
     if (!knowsCommitIndex(division)) {
@@ -145,13 +145,8 @@ public final class ClusterMonitor {
   }
 
   /** Whether this node does not yet know that its cluster has formed. */
-  boolean isForming() {
+  private boolean isForming() {
     return !controller.get().isFormed();
-  }
-
-  private static boolean isCommitted(RaftConfiguration members, RaftServer.Division division) {
-    return division.getInfo().getCurrentRole() != null // it has no log while it starts
-        && members.getLogEntryIndex() <= division.getRaftLog().getLastCommittedIndex();
   }
 
   /**
@@ -169,13 +164,9 @@ public final class ClusterMonitor {
   }
 
   /** The HTTP port that this node reports to the other nodes; 0 if it is not known yet. */
-  int httpPort() {
+  public int httpPort() {
     Member self = settings.self();
     return self.isHttpStated() || boundHttpPort == 0 ? self.httpPort() : boundHttpPort;
-  }
-
-  Map<String, HttpAddress> httpAddresses() {
-    return node.httpAddresses().of(node.members());
   }
 
   /**

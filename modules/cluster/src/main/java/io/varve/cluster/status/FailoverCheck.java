@@ -10,6 +10,7 @@ import io.varve.cluster.model.NodeProfile;
 import io.varve.cluster.model.Quorum;
 import io.varve.cluster.model.ShutdownPhase;
 import io.varve.cluster.peer.PeerRegistry;
+import io.varve.cluster.proto.HandshakeResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,12 +66,14 @@ public final class FailoverCheck {
     httpProbe = probe;
   }
 
-  /**
-   * Returns the handshake of this node, extended with the information that the other nodes need for
-   * their checks.
-   */
-  public Handshake addTo(Handshake own) {
-    return own.withLinks(monitor.httpPort(), linkProblems, profile.get(), monitor.httpAddresses());
+  /** Adds what the other nodes need for their checks to the handshake of this node. */
+  public HandshakeResponse.Builder addTo(HandshakeResponse.Builder handshake) {
+    NodeProfile own = profile.get();
+    return handshake
+        .setHttpPort(monitor.httpPort())
+        .putAllLinkProblems(linkProblems)
+        .putAllSettingDigests(own.settings())
+        .addAllApiCertificates(own.apiCertificates());
   }
 
   /** Checks the links from this node, once it has a probe. Waits for the other nodes. */
@@ -137,8 +141,9 @@ public final class FailoverCheck {
         unfit.add(id + " " + reason);
       }
       if (member.isReachable()) {
-        addIfPresent(problems, ownLinks.get(id));
-        others.forEach(other -> addIfPresent(problems, other.linkProblems().get(id)));
+        Stream.concat(Stream.of(ownLinks), others.stream().map(Handshake::linkProblems))
+            .flatMap(links -> Stream.ofNullable(links.get(id)))
+            .forEach(problems::add);
       }
     }
     problems.sort(null);
@@ -197,12 +202,6 @@ public final class FailoverCheck {
     List<String> nodes = groups.stream().map(ids -> String.join(", ", ids)).toList();
     return "The nodes differ in %s (%s). Make it the same on all nodes."
         .formatted(setting, String.join(" versus ", nodes));
-  }
-
-  private static void addIfPresent(List<String> problems, @Nullable String problem) {
-    if (problem != null) {
-      problems.add(problem);
-    }
   }
 
   /** Returns why a member could not take over, or null if the member could take over. */

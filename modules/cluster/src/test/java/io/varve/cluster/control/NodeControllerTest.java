@@ -168,7 +168,7 @@ final class NodeControllerTest {
 
     node.step(new Event.Remove(1, "n3"));
     assertThat(node.status.removing()).isEqualTo("n3~a");
-    node.reply(other -> other.with(MemberState.FOLLOWER, phase, 0, ""));
+    node.reply(MemberState.FOLLOWER, phase, "");
 
     assertThat(node.actions.contains(new Action.RemoveMember(1, "n3~a"))).isEqualTo(isRemoved);
   }
@@ -179,7 +179,7 @@ final class NodeControllerTest {
     leadTwoFollowers();
 
     node.step(new Event.Stop(1, 60_000));
-    node.reply(other -> other.with(MemberState.LEADER, ShutdownPhase.RUNNING, 0, removing));
+    node.reply(MemberState.LEADER, ShutdownPhase.RUNNING, removing);
 
     assertThat(node.status.shutdownPhase()).isEqualTo(phase);
   }

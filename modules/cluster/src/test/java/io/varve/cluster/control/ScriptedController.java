@@ -1,6 +1,5 @@
 package io.varve.cluster.control;
 
-import static java.util.Objects.requireNonNull;
 
 import io.varve.cluster.control.NodeView.Fact;
 import io.varve.cluster.model.Handshake;
@@ -20,7 +19,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,27 +46,7 @@ final class ScriptedController {
   void follower(
       int number, @Nullable Long aheadMs, MemberState state, ShutdownPhase phase, long matchIndex) {
     String id = "n" + number;
-    var handshake =
-        aheadMs == null
-            ? null
-            : new Handshake(
-                1,
-                "test",
-                id,
-                "a",
-                "",
-                true,
-                List.of("n1~a", "n2~a", "n3~a"),
-                aheadMs,
-                state,
-                0,
-                0,
-                phase,
-                0,
-                Map.of(),
-                NodeProfile.NONE,
-                Map.of(),
-                "");
+    var handshake = aheadMs == null ? null : handshake(id, aheadMs, state, phase, "");
     peers.put(
         id + "~a",
         new NodeView.Peer(
@@ -79,13 +57,35 @@ final class ScriptedController {
     followers.put(id + "~a", new RaftView.Follower(matchIndex, 0, 0));
   }
 
+  private static Handshake handshake(
+      String id, long aheadMs, MemberState state, ShutdownPhase phase, String removing) {
+    return new Handshake(
+        1,
+        "test",
+        id,
+        "a",
+        "",
+        true,
+        List.of("n1~a", "n2~a", "n3~a"),
+        aheadMs,
+        state,
+        0,
+        0,
+        phase,
+        0,
+        Map.of(),
+        NodeProfile.NONE,
+        Map.of(),
+        removing);
+  }
+
   void cutLinkTo(int number) {
     follower(number, null, MemberState.FOLLOWER, ShutdownPhase.RUNNING, 9);
     followers.put("n" + number + "~a", new RaftView.Follower(9, 0, 60_000));
   }
 
-  /** Completes the survey of the last step with the handshakes of the followers, after a change. */
-  void reply(UnaryOperator<Handshake> change) {
+  /** Completes the survey of the last step with these new handshakes of the followers. */
+  void reply(MemberState state, ShutdownPhase phase, String removing) {
     Action survey =
         actions.stream().filter(Action.Survey.class::isInstance).findAny().orElseThrow();
     step(
@@ -97,7 +97,7 @@ final class ScriptedController {
                         peer ->
                             new Outcome.Reply(
                                 peer.member(),
-                                change.apply(requireNonNull(peer.handshake())),
+                                handshake(peer.member().id(), 0, state, phase, removing),
                                 null))
                     .toList())));
   }

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.junit.jupiter.api.AfterEach;
@@ -34,11 +35,11 @@ final class ForwardingTest {
   private final ForwardingStream stream;
 
   ForwardingTest() throws IOException {
-    var services = new PeerServices();
-    services.add(service.methods());
+    var methods = ServerServiceDefinition.builder(PeerMethod.SERVICE);
+    service.addTo(methods);
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .fallbackHandlerRegistry(services)
+            .addService(methods.build())
             .build()
             .start();
     channel = channelTo(server.getPort());

@@ -8,6 +8,7 @@ import io.varve.cluster.model.Member;
 import io.varve.cluster.model.MemberState;
 import io.varve.cluster.model.NodeProfile;
 import io.varve.cluster.model.ShutdownPhase;
+import io.varve.cluster.proto.HandshakeResponse;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -62,30 +63,56 @@ final class HandshakeTest {
         .contains("Install the same version");
   }
 
-  @Test
-  void handshake_roundTrips_andMeasuresClockSkew() {
-    Handshake sent =
-        handshake(1, "varve", "n2", true)
-            .with(MemberState.LEADER, ShutdownPhase.WAITING, 3, "n1=a");
-    assertThat(HandshakeCodec.decode(HandshakeCodec.encode(sent, 1_000), 900, 1_100))
-        .isEqualTo(sent);
-    assertThat(HandshakeCodec.decode(HandshakeCodec.encode(sent, 1_000), 1_200, 1_300).aheadMs())
-        .isEqualTo(-200);
-    assertThat(HandshakeCodec.decode(HandshakeCodec.encode(sent, 1_000), 700, 800).aheadMs())
-        .isEqualTo(200);
-    assertThat(HandshakeCodec.decode(HandshakeCodec.encode(sent, 20_000), 700, 800).isClockSkewed())
-        .isTrue();
+  private static HandshakeResponse.Builder message(long timeMs) {
+    return HandshakeResponse.newBuilder()
+        .setFormat(1)
+        .setTimeMs(timeMs)
+        .setClusterName("varve")
+        .setNodeId("n2")
+        .setIncarnation("a1")
+        .setProcess("process")
+        .setInCluster(true)
+        .addAllMembers(List.of("n1=a", "n2=b"))
+        .setState("FOLLOWER")
+        .setOldestRead(7)
+        .setStoreFormat(4)
+        .setShutdownPhase("RUNNING")
+        .setHttpPort(8081);
   }
 
   @Test
-  void links_roundTrip() {
-    Handshake sent =
-        HERE.withLinks(
-            8082,
-            Map.of("n2", "first", "n3", "second"),
-            new NodeProfile(Map.of("setting", "digest"), Set.of("a", "b")),
-            Map.of("n2~a1", new HttpAddress("proxy:80", true)));
-    assertThat(HandshakeCodec.decode(HandshakeCodec.encode(sent, 1_000), 900, 1_100))
-        .isEqualTo(sent);
+  void decode_readsTheNode_andMeasuresClockSkew() {
+    assertThat(Handshake.decode(message(1_000), 900, 1_100))
+        .isEqualTo(handshake(1, "varve", "n2", true));
+    assertThat(Handshake.decode(message(1_000), 1_200, 1_300).aheadMs()).isEqualTo(-200);
+    assertThat(Handshake.decode(message(1_000), 700, 800).aheadMs()).isEqualTo(200);
+    assertThat(Handshake.decode(message(20_000), 700, 800).isClockSkewed()).isTrue();
+  }
+
+  @Test
+  void decode_readsStateAndLinks() {
+    Map<String, String> problems = Map.of("n2", "first", "n3", "second");
+    var profile = new NodeProfile(Map.of("setting", "digest"), Set.of("a", "b"));
+    Map<String, HttpAddress> addresses = Map.of("n2~a1", new HttpAddress("proxy:80", true));
+    var sent =
+        message(1_000)
+            .setState("LEADER")
+            .setShutdownPhase("WAITING")
+            .setRemoving("n1=a")
+            .putAllLinkProblems(problems)
+            .putAllSettingDigests(profile.settings())
+            .addAllApiCertificates(profile.apiCertificates())
+            .setHttpAddresses(HttpAddress.encode(addresses));
+
+    assertThat(Handshake.decode(sent, 900, 1_100))
+        .extracting(
+            Handshake::state,
+            Handshake::shutdownPhase,
+            Handshake::removing,
+            Handshake::linkProblems,
+            Handshake::profile,
+            Handshake::httpAddresses)
+        .containsExactly(
+            MemberState.LEADER, ShutdownPhase.WAITING, "n1=a", problems, profile, addresses);
   }
 }

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 
@@ -32,16 +33,16 @@ public final class PeerTestAccess {
    * Starts a server at the address of a member, which knows only the handshake of version 0.4.0.
    */
   public static Server startOldNode(Member member) throws IOException {
-    var services = new PeerServices();
-    services.add(
-        PeerMethod.OLD_HANDSHAKE.servedBy(
-            ServerCalls.asyncUnaryCall(
-                (request, response) -> {
-                  response.onNext(request);
-                  response.onCompleted();
-                })));
+    var service = ServerServiceDefinition.builder(PeerMethod.OLD_HANDSHAKE.getServiceName());
+    service.addMethod(
+        PeerMethod.OLD_HANDSHAKE,
+        ServerCalls.asyncUnaryCall(
+            (request, response) -> {
+              response.onNext(request);
+              response.onCompleted();
+            }));
     var address =
         new InetSocketAddress(member.address().getHostString(), member.address().getPort());
-    return NettyServerBuilder.forAddress(address).fallbackHandlerRegistry(services).build().start();
+    return NettyServerBuilder.forAddress(address).addService(service.build()).build().start();
   }
 }

@@ -36,6 +36,11 @@ final class FailoverCheckTest {
   }
 
   private static Handshake second(long aheadMs, int httpPort, Map<String, String> links) {
+    return second(aheadMs, httpPort, links, ShutdownPhase.RUNNING);
+  }
+
+  private static Handshake second(
+      long aheadMs, int httpPort, Map<String, String> links, ShutdownPhase phase) {
     return new Handshake(
         1,
         "test",
@@ -48,7 +53,7 @@ final class FailoverCheckTest {
         FOLLOWER,
         0,
         4,
-        ShutdownPhase.RUNNING,
+        phase,
         httpPort,
         links,
         NodeProfile.NONE,
@@ -74,7 +79,7 @@ final class FailoverCheckTest {
                 + " DISK_FULL, n5 is unreachable.");
     assertThat(problems(cluster(LEADER, FOLLOWER))).hasSize(1);
     Handshake skewed = second(60_000, 8080, Map.of());
-    Handshake stopping = second(0, 8080, Map.of()).with(FOLLOWER, ShutdownPhase.WAITING, 0, "");
+    Handshake stopping = second(0, 8080, Map.of(), ShutdownPhase.WAITING);
     assertThat(problems(cluster(LEADER, FOLLOWER, FOLLOWER), skewed))
         .singleElement()
         .asString()
