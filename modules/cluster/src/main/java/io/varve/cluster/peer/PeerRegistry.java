@@ -118,9 +118,7 @@ public final class PeerRegistry implements AutoCloseable {
 
   /** The smallest heap that another member has reported, even if it is down now. */
   public long smallestHeapBytes() {
-    return connected.values().stream()
-        .mapToLong(peer -> peer.profile().heapBytes())
-        .reduce(Long.MAX_VALUE, Math::min);
+    return profiles().stream().mapToLong(NodeProfile::heapBytes).reduce(Long.MAX_VALUE, Math::min);
   }
 
   /** Whether a member is too old, so that this node exchanges no Raft requests with it. */

@@ -134,6 +134,8 @@ public final class FailoverCheck {
       ClusterStatus status, Collection<Handshake> others, Map<String, String> ownLinks) {
     List<String> problems = new ArrayList<>();
     List<String> unfit = new ArrayList<>();
+    var links =
+        Stream.concat(Stream.of(ownLinks), others.stream().map(Handshake::linkProblems)).toList();
     for (MemberStatus member : status.members()) {
       String id = member.member().id();
       String reason = unfitness(member, handshakeOf(id, others));
@@ -141,9 +143,11 @@ public final class FailoverCheck {
         unfit.add(id + " " + reason);
       }
       if (member.isReachable()) {
-        Stream.concat(Stream.of(ownLinks), others.stream().map(Handshake::linkProblems))
-            .flatMap(links -> Stream.ofNullable(links.get(id)))
-            .forEach(problems::add);
+        for (Map<String, String> each : links) {
+          if (each.containsKey(id)) {
+            problems.add(each.get(id));
+          }
+        }
       }
     }
     problems.sort(null);

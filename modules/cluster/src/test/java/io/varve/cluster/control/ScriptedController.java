@@ -1,6 +1,5 @@
 package io.varve.cluster.control;
 
-
 import io.varve.cluster.control.NodeView.Fact;
 import io.varve.cluster.model.Handshake;
 import io.varve.cluster.model.Member;

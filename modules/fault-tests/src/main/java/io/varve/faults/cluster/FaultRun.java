@@ -110,9 +110,8 @@ public final class FaultRun {
   /**
    * Lets clients only read, to expose stale reads that any write would hide. A leader that has
    * confirmed its leadership once for its commit index might never confirm it again. So the
-   * followers are silent for a moment, which makes a read ask for that confirmation. Then the
-   * leader is cut off, its successor acknowledges a single write, and the old leader is asked for
-   * it.
+   * followers are silent for a moment, which makes a read ask for it. Then the leader is cut off,
+   * its successor acknowledges a single write, and the old leader is asked for that write.
    */
   private Round runQuietRound(Fault fault, Workload clients) throws IOException {
     clients.writing.writeLock().lock();
