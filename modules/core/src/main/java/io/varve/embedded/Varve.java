@@ -15,6 +15,7 @@ import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
+import io.varve.model.Waits;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.model.history.Hold;
@@ -46,8 +47,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -741,20 +740,7 @@ public final class Varve implements AutoCloseable {
     }
   }
 
-  /**
-   * Runs {@code work} on a separate thread, because an interrupt of the calling thread would close
-   * the files that {@code work} uses.
-   */
   private static <T> T uninterrupted(Supplier<T> work) {
-    Thread.Builder threads = Thread.ofPlatform().name("varve-files");
-    try {
-      return CompletableFuture.supplyAsync(work, threads::start).join();
-    } catch (CompletionException e) {
-      switch (e.getCause()) {
-        case RuntimeException cause -> throw cause;
-        case Error cause -> throw cause;
-        case null, default -> throw e;
-      }
-    }
+    return Waits.onThread("varve-files", work);
   }
 }

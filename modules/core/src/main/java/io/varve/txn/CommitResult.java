@@ -14,12 +14,7 @@ public sealed interface CommitResult {
    * @param generatedKeys the keys of {@link WriteView#append}, in order
    */
   record Committed(Revision revision, boolean wrote, List<Key> generatedKeys)
-      implements CommitResult {
-    /** A commit that generated no keys. */
-    public Committed(Revision revision, boolean wrote) {
-      this(revision, wrote, List.of());
-    }
-  }
+      implements CommitResult {}
 
   /**
    * Nothing was written. The same transaction, run again, may succeed.

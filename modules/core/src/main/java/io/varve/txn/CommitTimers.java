@@ -16,12 +16,7 @@ final class CommitTimers implements AutoCloseable {
   /** A timer of its own, because a sync may hang for as long as the disk does. */
   private final ScheduledExecutorService rounds = timer("varve-commit-watch");
 
-  private static ScheduledExecutorService timer(String name) {
-    return Executors.newSingleThreadScheduledExecutor(
-        Thread.ofPlatform().name(name).daemon().factory());
-  }
-
-  void start(MvccStore store, TransactionSettings settings) {
+  CommitTimers(MvccStore store, TransactionSettings settings) {
     if (store.durability() == Durability.SYNC_ON_INTERVAL) {
       every(settings.syncInterval().toMillis(), store::syncLog);
     }
@@ -31,6 +26,11 @@ final class CommitTimers implements AutoCloseable {
     var _ =
         rounds.scheduleAtFixedRate(
             store.commits()::endRound, roundNanos, roundNanos, TimeUnit.NANOSECONDS);
+  }
+
+  private static ScheduledExecutorService timer(String name) {
+    return Executors.newSingleThreadScheduledExecutor(
+        Thread.ofPlatform().name(name).daemon().factory());
   }
 
   /** Runs {@code work} periodically until it throws, after which the store refuses writes. */

@@ -8,10 +8,13 @@ import io.varve.commit.LargeCommitLimiter;
 import io.varve.log.Write;
 import io.varve.log.WriteSet;
 import io.varve.memtable.PreparedWrites;
+import io.varve.model.IdempotencyRecord;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
+import io.varve.model.Value;
+import io.varve.model.Waits;
 import io.varve.model.api.StoreException;
 import io.varve.model.history.Provenance;
 import io.varve.model.ownership.OwnedRange;
@@ -28,6 +31,7 @@ import io.varve.txn.conflict.ConflictKind;
 import io.varve.txn.coordination.CoordinationCommit;
 import io.varve.txn.coordination.CoordinationStep;
 import io.varve.txn.event.CommitPhase;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -99,8 +103,8 @@ final class Committer implements AutoCloseable {
   }
 
   /** Admits, prepares and orders a commit. The caller then waits for it, now or later. */
-  PendingCommit commit(CommitRequest request) {
-    return commit(new Attempt(request, _ -> null));
+  Pending<CommitResult> commit(CommitRequest request) {
+    return attempt(request, _ -> null);
   }
 
   /**
@@ -108,14 +112,29 @@ final class Committer implements AutoCloseable {
    *
    * @param rows makes the rows, given the receiver of a step that is no longer possible
    */
-  PendingCommit commit(
+  Pending<CommitResult> commit(
       CommitRequest request,
       Function<Consumer<CoordinationStep>, @Nullable CoordinationCommit> rows) {
-    return commit(new Attempt(request, rows));
+    return attempt(request, rows);
   }
 
-  private PendingCommit commit(Attempt attempt) {
-    CommitRequest request = attempt.request;
+  /**
+   * Orders a commit, or throws TRANSACTION_CONFLICT. The supplier waits until the commit is
+   * visible, and one thread at a time may call it.
+   */
+  Supplier<Revision> order(CommitRequest request) {
+    Attempt attempt = attempt(request, _ -> null);
+    CommitTicket ticket = attempt.ticket;
+    if (ticket == null) {
+      throw TransactionErrors.conflict(attempt.conflicts.getFirst().describe(), attempt.conflicts);
+    }
+    return () -> attempt.awaitVisible(ticket);
+  }
+
+  private Attempt attempt(
+      CommitRequest request,
+      Function<Consumer<CoordinationStep>, @Nullable CoordinationCommit> rows) {
+    var attempt = new Attempt(request, rows);
     try {
       attempt.checkOwners();
       admit(request.writes(), attempt.coordination);
@@ -135,14 +154,18 @@ final class Committer implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw StoreErrors.shuttingDown();
     } finally {
-      attempt.leaveUnlessOrdered();
+      if (attempt.ticket == null) {
+        attempt.leave();
+      }
     }
   }
 
-  /** Commits only rows of locks and queues, and waits until they are visible. */
-  void commitAlone(CoordinationCommit rows) {
-    var _ =
-        commit(CommitRequest.blind(WriteSet.NONE, List.of(), Provenance.NONE), _ -> rows).await();
+  /**
+   * Commits idempotency records, or rows of locks and queues, without keys, and waits until they
+   * are visible.
+   */
+  void commitAlone(List<IdempotencyRecord> records, @Nullable CoordinationCommit rows) {
+    var _ = commit(CommitRequest.blind(WriteSet.NONE, records, Provenance.NONE), _ -> rows).await();
   }
 
   private PreparedWrites prepare(CommitRequest request) {
@@ -152,7 +175,7 @@ final class Committer implements AutoCloseable {
   /**
    * One commit attempt: its conflicts, its times, and whether it holds the turn of a large commit.
    */
-  private final class Attempt implements CommitCallbacks, PendingCommit {
+  private final class Attempt implements CommitCallbacks, Pending<CommitResult> {
     private final CommitRequest request;
 
     /** Null unless the commit changes a lock or a queue, or is fenced. */
@@ -208,19 +231,13 @@ final class Committer implements AutoCloseable {
     }
 
     private void noteLost(CoordinationStep step) {
+      Key name = step.name().key();
       conflicts =
-          List.of(
-              new Conflict(
-                  step.name().key(),
-                  ConflictKind.LEASE_LOST,
-                  new Revision(snapshot),
-                  new Revision(commits.lastOrdered()),
-                  null,
-                  null));
+          List.of(Conflict.of(name, ConflictKind.LEASE_LOST, snapshot, commits.lastOrdered()));
     }
 
     void checkOwners() {
-      checkedOwners = owners.check(request.writes(), request.owner().name(), checkedOwners);
+      checkedOwners = owners.check(request.writes(), request.owner(), checkedOwners);
     }
 
     void lookUpPendingWrites() {
@@ -229,7 +246,10 @@ final class Committer implements AutoCloseable {
       }
       TransactionBuffer buffer = Objects.requireNonNull(request.buffer());
       Snapshot read = Objects.requireNonNull(request.snapshot());
-      Increments.warmUp(buffer, read);
+      Snapshot stored = read.asOf(Value.NEVER);
+      for (Key key : buffer.increments().keySet()) {
+        var _ = stored.get(key); // so that the sum finds the key in a cache, under the commit lock
+      }
       List<Key> keys = buffer.pendingKeys();
       if (!keys.isEmpty()) {
         generated =
@@ -307,21 +327,36 @@ final class Committer implements AutoCloseable {
       if (blocker != null || !computeSums() || !precedesExpiries()) {
         return false;
       }
-      Runnable precondition = request.owner().precondition();
+      Runnable precondition = request.precondition();
       if (precondition != null) {
         precondition.run();
       }
       return true;
     }
 
+    /**
+     * Turns the increments into puts, from the state after all ordered commits, and makes the
+     * commit depend on the expiries that they keep. The transaction has not seen the sums, so it is
+     * as if it had read and written the keys at its place in the order. The log, followers, mirrors
+     * and watchers get only the puts.
+     */
     private boolean computeSums() {
       TransactionBuffer buffer = request.buffer();
-      if (buffer != null && !buffer.increments().isEmpty()) {
-        try {
-          sums = Increments.sums(buffer, new ReadPoints(store, readClock));
-        } catch (StoreException e) {
-          failedSum = e;
+      if (buffer == null || buffer.increments().isEmpty()) {
+        return true;
+      }
+      try (Snapshot ordered =
+          readClock.snapshotNow(store::snapshotOfOrdered).reportingExpiries(buffer::dependOn)) {
+        if (ordered.revision().value() < commits.lastOrdered()) {
+          throw StoreErrors.unavailable("The store has just stopped accepting writes.");
         }
+        sums = new ArrayList<>();
+        for (var increment : buffer.increments().entrySet()) {
+          Key key = increment.getKey();
+          sums.add(new Write(key, DecimalValue.plus(key, ordered.get(key), increment.getValue())));
+        }
+      } catch (StoreException e) {
+        failedSum = e;
       }
       return failedSum == null;
     }
@@ -356,7 +391,9 @@ final class Committer implements AutoCloseable {
       }
       readTimeLimit = readClock.keepBefore(first.atMs(), commits.lastOrdered());
       if (readTimeLimit == null) {
-        conflicts = List.of(Conflict.with(first, snapshot));
+        conflicts =
+            List.of(
+                Conflict.of(first.key(), ConflictKind.EXPIRED, snapshot, first.revision().value()));
       }
       return conflicts.isEmpty();
     }
@@ -376,12 +413,6 @@ final class Committer implements AutoCloseable {
         loggedNanos = nanoTime.getAsLong();
       }
       leave();
-    }
-
-    void leaveUnlessOrdered() {
-      if (ticket == null) {
-        leave();
-      }
     }
 
     private void leave() {
@@ -420,15 +451,6 @@ final class Committer implements AutoCloseable {
       }
     }
 
-    @Override
-    public Supplier<Revision> requireOrdered() {
-      CommitTicket ordered = ticket;
-      if (ordered == null) {
-        throw TransactionErrors.conflict(conflicts.getFirst().describe(), conflicts);
-      }
-      return () -> awaitVisible(ordered);
-    }
-
     private Revision awaitVisible(CommitTicket ordered) {
       if (!ordered.await()) {
         throw TransactionErrors.unknownOutcome(ordered.cause());
@@ -448,23 +470,9 @@ final class Committer implements AutoCloseable {
 
   /** Waits until the commits that a request has read are visible. Throws STORE_UNAVAILABLE. */
   void requireVisible(Revision revision) {
-    if (!interruptibly(() -> store.awaitVisible(revision, settings.commitTimeout()))) {
+    if (!Waits.interruptibly(() -> store.awaitVisible(revision, settings.commitTimeout()))) {
       throw StoreErrors.unavailable(
           "The commits that this request read are not confirmed by the log yet. Try again later.");
-    }
-  }
-
-  interface Interruptible<T extends @Nullable Object> {
-    T run() throws InterruptedException;
-  }
-
-  /** Runs {@code work}. Throws SHUTTING_DOWN if the thread is interrupted. */
-  static <T extends @Nullable Object> T interruptibly(Interruptible<T> work) {
-    try {
-      return work.run();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw StoreErrors.shuttingDown();
     }
   }
 
@@ -517,14 +525,10 @@ final class Committer implements AutoCloseable {
   }
 
   /**
-   * Closes this committer because another store replaces this store. Commits that arrive afterward
-   * fail with {@code reason}.
+   * Closes like {@link #close()}. Commits that arrive afterward fail with the error of {@code
+   * refuse}.
    */
-  void closeToBeReplaced(String reason) {
-    close(() -> StoreErrors.unavailable(reason));
-  }
-
-  private void close(Supplier<StoreException> refuse) {
+  void close(Supplier<StoreException> refuse) {
     refusal = refuse;
     commits.awaitSettled();
   }

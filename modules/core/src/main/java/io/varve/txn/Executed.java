@@ -11,9 +11,4 @@ import java.util.List;
  * @param generatedKeys the keys of {@link WriteView#append}, in order
  */
 public record Executed<T>(
-    T result, Revision revision, boolean wrote, int attempts, List<Key> generatedKeys) {
-  /** A result without generated keys. */
-  public Executed(T result, Revision revision, boolean wrote, int attempts) {
-    this(result, revision, wrote, attempts, List.of());
-  }
-}
+    T result, Revision revision, boolean wrote, int attempts, List<Key> generatedKeys) {}

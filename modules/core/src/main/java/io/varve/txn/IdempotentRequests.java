@@ -4,6 +4,7 @@ import io.varve.model.IdempotencyId;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.TransactionErrors;
+import io.varve.model.Waits;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
 import io.varve.mvcc.idempotency.IdempotencyErrors;
@@ -99,7 +100,7 @@ public final class IdempotentRequests {
   public static void awaitVisible(
       MvccStore store, CommittedIdempotencyRecord stored, Duration limit) {
     Revision commit = new Revision(stored.revision());
-    if (!Committer.interruptibly(() -> store.awaitVisible(commit, limit))) {
+    if (!Waits.interruptibly(() -> store.awaitVisible(commit, limit))) {
       throw TransactionErrors.unknownOutcome(null);
     }
   }

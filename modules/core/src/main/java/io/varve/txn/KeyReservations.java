@@ -95,7 +95,7 @@ final class KeyReservations {
       }
       boolean stopsTime = missedAnExpiry || readTimeLimit != null;
       releaseReadTime();
-      Predicate<Reservation> rival = other -> keys.ranges().stream().anyMatch(other::overlaps);
+      Predicate<Reservation> rival = other -> keys.ranges().stream().anyMatch(other.keys::touch);
       for (Reservation older = youngestBefore(this, rival);
           older != null && nanosLeft() > 0;
           older = youngestBefore(this, rival)) {
@@ -116,13 +116,9 @@ final class KeyReservations {
     }
 
     private boolean overlaps(WriteSet writes) {
-      return writes.deletedRanges().stream().anyMatch(this::overlaps)
+      return writes.deletedRanges().stream().anyMatch(keys::touch)
           || SortedWrites.near(writes.writes(), keys.span()).stream()
               .anyMatch(write -> keys.contains(write.key()));
-    }
-
-    private boolean overlaps(KeyRange range) {
-      return keys.touch(range);
     }
 
     private void releaseReadTime() {

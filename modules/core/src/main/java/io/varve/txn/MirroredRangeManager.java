@@ -19,7 +19,6 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
 import io.varve.mvcc.mirror.MirrorErrors;
 import io.varve.mvcc.read.Snapshot;
-import io.varve.txn.CommitRequest.Owner;
 import io.varve.txn.event.PhaseTimes;
 import io.varve.txn.options.TransactionLimits;
 import java.util.ArrayList;
@@ -204,10 +203,7 @@ public final class MirroredRangeManager {
   public void resumeAfterRestore(String mirror) {
     if (isPausedByRestore(mirror)) {
       var resumed = IdempotencyRecord.of(resumedId(mirror), MirrorPosition.FOREVER, new byte[0]);
-      var _ =
-          committer
-              .commit(CommitRequest.blind(WriteSet.NONE, List.of(resumed), Provenance.NONE))
-              .await();
+      committer.commitAlone(List.of(resumed), null);
     }
   }
 
@@ -258,10 +254,11 @@ public final class MirroredRangeManager {
       records.add(IdempotencyRecord.of(wholeId(mirror), MirrorPosition.FOREVER, new byte[0]));
     }
     var provenance = new Provenance(null, label, attribution);
-    var owner = new Owner(OwnedRange.mirrorOwner(mirror), () -> requireAt(mirror, before));
-    var request =
-        new CommitRequest(changes, records, provenance, null, null, owner, PhaseTimes.NONE, null);
-    return committer.commit(request).requireOrdered();
+    String owner = OwnedRange.mirrorOwner(mirror);
+    Runnable isAt = () -> requireAt(mirror, before);
+    return committer.order(
+        new CommitRequest(
+            changes, records, provenance, null, null, owner, isAt, PhaseTimes.NONE, null));
   }
 
   private void requireAt(String mirror, @Nullable MirrorPosition position) {

@@ -8,7 +8,6 @@ import io.varve.model.history.Attribution;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.Provenance;
 import io.varve.mvcc.read.Snapshot;
-import io.varve.txn.CommitRequest.Owner;
 import io.varve.txn.buffer.TransactionBuffer;
 import io.varve.txn.event.PhaseTimes;
 import java.util.List;
@@ -23,20 +22,13 @@ import org.jspecify.annotations.Nullable;
  * is responsible for limiting its size. The transaction must be closed.
  */
 public final class OwnedRangeTransaction implements AutoCloseable {
-  private final StoreTransactionManager transactions;
-  private final Committer committer;
+  private final TransactionHost host;
   private final Snapshot snapshot;
   private final String owner;
   private final KeyRange range;
 
-  OwnedRangeTransaction(
-      StoreTransactionManager transactions,
-      Committer committer,
-      Snapshot snapshot,
-      String owner,
-      KeyRange range) {
-    this.transactions = transactions;
-    this.committer = committer;
+  OwnedRangeTransaction(TransactionHost host, Snapshot snapshot, String owner, KeyRange range) {
+    this.host = host;
     this.snapshot = snapshot;
     this.owner = owner;
     this.range = range;
@@ -44,7 +36,7 @@ public final class OwnedRangeTransaction implements AutoCloseable {
 
   /** Returns the state that the transaction reads, which may not be visible yet. Thread-safe. */
   public ReadView view() {
-    return new SnapshotReadView(snapshot, transactions.limits());
+    return new SnapshotReadView(snapshot, host.limits());
   }
 
   /**
@@ -57,7 +49,7 @@ public final class OwnedRangeTransaction implements AutoCloseable {
 
   /** Gives every later commit a revision above {@code revision}. Throws as a commit does. */
   public void skipRevisionsUpTo(Revision revision) {
-    committer.skipRevisionsUpTo(revision);
+    host.committer().skipRevisionsUpTo(revision);
   }
 
   /**
@@ -82,23 +74,17 @@ public final class OwnedRangeTransaction implements AutoCloseable {
     Revision read = snapshot.revision();
     if (writes.isEmpty()) {
       return () -> {
-        transactions.awaitVisible(read);
+        host.committer().requireVisible(read);
         return read;
       };
     }
-    TransactionBuffer reads = new TransactionBuffer(transactions.limits(), true);
+    TransactionBuffer reads = new TransactionBuffer(host.limits(), true, _ -> {});
     reads.read(range);
-    CommitRequest request =
+    var provenance = new Provenance(null, label, attribution);
+    var request =
         new CommitRequest(
-            writes,
-            List.of(),
-            new Provenance(null, label, attribution),
-            reads,
-            snapshot,
-            new Owner(owner, null),
-            PhaseTimes.NONE,
-            null);
-    return committer.commit(request).requireOrdered();
+            writes, List.of(), provenance, reads, snapshot, owner, null, PhaseTimes.NONE, null);
+    return host.committer().order(request);
   }
 
   /** Commits like {@link #commit(WriteSet, String, Attribution)}, without an author. */

@@ -5,11 +5,10 @@ import io.varve.model.Revision;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.read.Snapshot;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 
 /**
@@ -27,7 +26,7 @@ public final class PageSnapshots implements AutoCloseable {
 
   /** Ordered by deadline, since each lease lasts equally long from its last renewal. */
   @GuardedBy("this")
-  private final Map<Revision, Lease> leases = new LinkedHashMap<>();
+  private final SequencedMap<Revision, Lease> leases = new LinkedHashMap<>();
 
   private record Lease(Snapshot snapshot, long sinceNanos, long deadlineNanos) {}
 
@@ -52,28 +51,19 @@ public final class PageSnapshots implements AutoCloseable {
     long now = nanoTime.getAsLong();
     long since = old == null ? now : old.sinceNanos();
     leases.put(revision, new Lease(snapshot, since, now + leaseNanos));
-    Iterator<Lease> oldestFirst = leases.values().iterator();
     while (leases.size() > maxLeases) {
-      oldestFirst.next().snapshot().close();
-      oldestFirst.remove();
+      leases.sequencedValues().removeFirst().snapshot().close();
     }
   }
 
   /** Ends expired leases and returns how many. */
   public synchronized int expireOverdue() {
-    int ended = 0;
+    int before = leases.size();
     long now = nanoTime.getAsLong();
-    Iterator<Lease> oldestFirst = leases.values().iterator();
-    while (oldestFirst.hasNext()) {
-      Lease lease = oldestFirst.next();
-      if (now - lease.deadlineNanos() < 0) {
-        break;
-      }
-      lease.snapshot().close();
-      oldestFirst.remove();
-      ended++;
+    while (!leases.isEmpty() && now - leases.sequencedValues().getFirst().deadlineNanos() >= 0) {
+      leases.sequencedValues().removeFirst().snapshot().close();
     }
-    return ended;
+    return before - leases.size();
   }
 
   /** Ends the leases of the revisions below {@code revision} early. */
@@ -93,7 +83,6 @@ public final class PageSnapshots implements AutoCloseable {
 
   @Override
   public synchronized void close() {
-    leases.values().forEach(lease -> lease.snapshot().close());
-    leases.clear();
+    endBefore(Long.MAX_VALUE);
   }
 }

@@ -49,6 +49,18 @@ public interface ReadView {
    */
   KeyCount count(KeyRange range, long limit);
 
+  /** Repeats {@link #count} until it has found {@code limit} keys or more, or the range ends. */
+  default KeyCount countUpTo(KeyRange range, long limit) {
+    long keys = 0;
+    KeyRange rest = range;
+    while (rest != null && keys < limit) {
+      KeyCount part = count(rest, limit - keys);
+      keys += part.keys();
+      rest = part.rest();
+    }
+    return new KeyCount(keys, rest);
+  }
+
   /**
    * Whether a key of {@code range} was put or deleted after {@code since}, or by this transaction.
    * Throws REVISION_PRUNED if no change is found and {@code since} can no longer be read,

@@ -132,7 +132,7 @@ final class RevertPlan {
   }
 
   private boolean isTooLarge() {
-    TransactionLimits limits = transaction.limits();
+    TransactionLimits limits = host.limits();
     return keys() > limits.maxOperations()
         || bytes > limits.maxBytes()
         || bytes + keys() * OVERHEAD_BYTES > limits.maxHeapBytes();
@@ -145,7 +145,7 @@ final class RevertPlan {
   /** Returns the revision whose state is brought back. */
   private Revision revertToState(RevertRequest.ToState toState) {
     KeyRange range = toState.range();
-    transaction.limits().check(range);
+    host.limits().check(range);
     host.committer().owners().requireRevertible(range);
     if (toState.target() instanceof ReadPoint.AtRevision named
         && owned != null
@@ -155,7 +155,7 @@ final class RevertPlan {
     if (toState.ifUnchangedSince() == null) {
       return revertTo(toState.target(), _ -> {});
     }
-    try (Snapshot since = host.reads().open(new ReadPoint.AtRevision(toState.ifUnchangedSince()))) {
+    try (Snapshot since = host.open(new ReadPoint.AtRevision(toState.ifUnchangedSince()))) {
       List<KeyRange> guarded = retained(new SnapshotDiff(since, current));
       if (!isPart) {
         guarded.forEach(part -> requireUnchanged(since, part));
@@ -168,7 +168,7 @@ final class RevertPlan {
   }
 
   private Revision revertTo(ReadPoint point, Consumer<Difference> guard) {
-    try (Snapshot target = host.reads().open(point)) {
+    try (Snapshot target = host.open(point)) {
       target.requireRevertTarget();
       long targetMs = Math.max(target.commitTimeMs(), target.readTimeMs());
       forEach(
@@ -183,8 +183,8 @@ final class RevertPlan {
 
   /** Returns the revision before the first commit. */
   private Revision undoCommits(RevertRequest.OfCommit commits) {
-    try (Snapshot after = host.reads().open(new ReadPoint.AtRevision(commits.commit()));
-        Snapshot first = host.reads().open(new ReadPoint.AtRevision(commits.first()));
+    try (Snapshot after = host.open(new ReadPoint.AtRevision(commits.commit()));
+        Snapshot first = host.open(new ReadPoint.AtRevision(commits.first()));
         Snapshot before = first.previous();
         LatestVersionCheck newest = current.checkVersions(KeyRange.ALL)) {
       var diff = new SnapshotDiff(before, after);
@@ -263,24 +263,20 @@ final class RevertPlan {
     Value now = valueOf(entry);
     if (isLeftAlone(key, earlier, written) || ruleOf(key).isHeld(key, now)) {
       leftAlone++;
-    } else if (isSame(key, written, now) || isRenewal(written, now) || hasExpired(written, now)) {
+    } else if (stillHas(key, written, now)) {
       undo(key, earlier, entry, commitMs);
     } else if (!isPart) {
       throw HistoryErrors.changedAfterCommit(key, commits.commit());
-    } else if (!isUndone(key, earlier, now)) {
+    } else if (!stillHas(key, earlier, now)) { // else an earlier part has undone it
       spared++;
       list(firstSpared, key);
     }
   }
 
-  /** Whether a key has the value that an earlier part would have left. */
-  private boolean isUndone(Key key, @Nullable Value earlier, @Nullable Value now) {
-    return isSame(key, earlier, now) || isRenewal(earlier, now) || hasExpired(earlier, now);
-  }
-
-  /** Whether a key is absent as the expiry of {@code value} requires, which is no later change. */
-  private boolean hasExpired(@Nullable Value value, @Nullable Value now) {
-    return now == null && value != null && value.isExpiredAt(nowMs);
+  /** Whether a key has {@code value}. Neither a renewal nor its expiry counts as a later change. */
+  private boolean stillHas(Key key, @Nullable Value value, @Nullable Value now) {
+    boolean hasExpired = now == null && value != null && value.isExpiredAt(nowMs);
+    return hasExpired || isSame(key, value, now) || isRenewal(value, now);
   }
 
   /** Passes on the differences in the data of the request, until the part ends. */

@@ -1,7 +1,6 @@
 package io.varve.txn;
 
 import io.varve.backpressure.WriteAdmission;
-import io.varve.log.WriteSet;
 import io.varve.model.HistoryErrors;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -9,6 +8,7 @@ import io.varve.model.Revision;
 import io.varve.model.ScanOptions;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
+import io.varve.model.Waits;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.model.history.Attribution;
@@ -22,12 +22,12 @@ import io.varve.mvcc.read.SnapshotDiff;
 import io.varve.txn.KeyReservations.Reservation;
 import io.varve.txn.bulk.AdaptiveBatchChunk;
 import io.varve.txn.bulk.AdaptiveBatchWriter;
+import io.varve.txn.bulk.ChunkCommitter;
 import io.varve.txn.bulk.StallRetry;
 import io.varve.txn.conflict.Conflict;
 import io.varve.txn.conflict.ConflictKind;
 import io.varve.txn.conflict.HotKeys;
 import io.varve.txn.coordination.Coordinator;
-import io.varve.txn.event.FailSafeListener;
 import io.varve.txn.event.TransactionListener;
 import io.varve.txn.options.Isolation;
 import io.varve.txn.options.TransactionLimits;
@@ -35,8 +35,6 @@ import io.varve.txn.options.TransactionOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -58,10 +56,9 @@ public final class StoreTransactionManager implements AutoCloseable {
 
   private final MvccStore store;
   private final TransactionSettings settings;
-  private final LongSupplier nanoTime;
-  private final ReadPoints reads;
+
   private final Committer committer;
-  private final CommitTimers timers = new CommitTimers();
+  private final CommitTimers timers;
   private final TransactionHost host;
   private final MirroredRangeManager mirrors;
 
@@ -82,24 +79,30 @@ public final class StoreTransactionManager implements AutoCloseable {
       TransactionListener listener) {
     this.store = store;
     this.settings = settings;
-    this.nanoTime = nanoTime;
     var readClock = new ReadTimeClock(store.clock(), settings.commitTimeout());
-    this.reads = new ReadPoints(store, readClock);
     this.committer = new Committer(store, settings, admission, nanoTime, readClock);
+    var coordinator =
+        new Coordinator(
+            store,
+            rows -> committer.commitAlone(List.of(), rows),
+            settings.commitTimeout(),
+            nanoTime);
+    var heap =
+        new TransactionHeap(
+            settings.limits(), () -> store.commits().memTables().view().bytes(), store::freeHeap);
     this.host =
         new TransactionHost(
-            reads,
+            settings.limits(),
+            nanoTime,
+            store,
+            readClock,
             committer,
-            new Coordinator(store, committer::commitAlone, settings.commitTimeout(), nanoTime),
+            coordinator,
             new HotKeys(nanoTime),
-            new TransactionHeap(
-                settings.limits(),
-                () -> store.commits().memTables().view().bytes(),
-                () -> {
-                  var _ = store.freeHeap();
-                }),
-            new FailSafeListener(listener));
+            heap,
+            listener);
     this.mirrors = new MirroredRangeManager(store, committer, settings.limits());
+    this.timers = new CommitTimers(store, settings);
   }
 
   /**
@@ -112,10 +115,7 @@ public final class StoreTransactionManager implements AutoCloseable {
       LongSupplier nanoTime,
       WriteAdmission admission,
       TransactionListener listener) {
-    StoreTransactionManager manager =
-        new StoreTransactionManager(store, settings, nanoTime, admission, listener);
-    manager.timers.start(store, settings);
-    return manager;
+    return new StoreTransactionManager(store, settings, nanoTime, admission, listener);
   }
 
   /** Begins a transaction on the newest visible state. Throws TOO_MANY_TRANSACTIONS. */
@@ -133,7 +133,7 @@ public final class StoreTransactionManager implements AutoCloseable {
           "revision", "Only a READ_ONLY transaction can read the past. Ask for READ_ONLY.");
     }
     Transaction transaction =
-        begin(held, options, () -> reads.open(point).requireAnyExact(), open::remove);
+        begin(held, options, () -> host.open(point).requireAnyExact(), open::remove);
     open.add(transaction);
     return transaction;
   }
@@ -154,8 +154,7 @@ public final class StoreTransactionManager implements AutoCloseable {
     }
     Consumer<Transaction> leave = _ -> kind.decrementAndGet();
     try {
-      return new Transaction(
-          options, settings.limits(), snapshot.get(), host, nanoTime, leave.andThen(onEnd));
+      return new Transaction(options, snapshot.get(), host, leave.andThen(onEnd));
     } catch (RuntimeException e) {
       kind.decrementAndGet();
       throw e;
@@ -168,7 +167,7 @@ public final class StoreTransactionManager implements AutoCloseable {
    */
   public ReadPoint.AtRevision withoutExpired(Revision revision) {
     try (Snapshot then = store.snapshotEvenIfPruned(revision);
-        Snapshot now = reads.open(ReadPoint.LATEST)) {
+        Snapshot now = host.open(ReadPoint.LATEST)) {
       long timeMs = now.revision().equals(revision) ? Long.MAX_VALUE : then.commitTimeMs();
       return new ReadPoint.AtRevision(revision, Math.min(timeMs, now.readTimeMs()));
     }
@@ -195,7 +194,7 @@ public final class StoreTransactionManager implements AutoCloseable {
   /** Runs {@code work} like {@link #execute}, but returns as soon as its commit is ordered. */
   public <T> Pending<Executed<T>> submit(
       TransactionOptions options, Function<WriteView, T> work, Requester<T> requester) {
-    return submit(options, reads::openOrdered, work, requester);
+    return submit(options, host::openOrdered, work, requester);
   }
 
   /**
@@ -215,7 +214,8 @@ public final class StoreTransactionManager implements AutoCloseable {
           transaction.commitWith(reservation);
           T result = apply(() -> work.apply(transaction), transaction);
           boolean writes = transaction.hasWrites();
-          Executed<T> ahead = new Executed<>(result, transaction.readRevision(), writes, attempt);
+          Executed<T> ahead =
+              new Executed<>(result, transaction.readRevision(), writes, attempt, List.of());
           Pending<CommitResult> commit =
               transaction.submit(apply(() -> requester.records(ahead), transaction));
           if (!commit.isSettled()) { // so it has no conflict
@@ -227,8 +227,10 @@ public final class StoreTransactionManager implements AutoCloseable {
               return Pending.of(executed(ahead, committed));
             }
             case CommitResult.Conflicted(List<Conflict> conflicts) -> {
-              requireAnotherAttempt(attempt, conflicts);
-              if (attempt < ATTEMPTS_WITHOUT_PRIORITY) {
+              if (attempt >= settings.maxAttempts()) {
+                throw TransactionErrors.conflict(
+                    conflicts.getFirst().describe(), conflicts, attempt);
+              } else if (attempt < ATTEMPTS_WITHOUT_PRIORITY) {
                 pause(attempt);
               } else {
                 reservation = reservation == null ? committer.reservations().create() : reservation;
@@ -245,7 +247,7 @@ public final class StoreTransactionManager implements AutoCloseable {
 
   private <T> Executed<T> executed(Executed<T> ahead, CommitResult.Committed committed) {
     if (!committed.wrote()) {
-      awaitVisible(committed.revision());
+      committer.requireVisible(committed.revision());
     }
     return new Executed<>(
         ahead.result(),
@@ -258,11 +260,15 @@ public final class StoreTransactionManager implements AutoCloseable {
   private static void reserve(
       Reservation reservation, Transaction failed, List<Conflict> conflicts) {
     boolean missedAnExpiry = conflicts.getFirst().kind() == ConflictKind.EXPIRED;
-    Committer.interruptibly(
+    Waits.interruptibly(
         () -> {
           reservation.prepareAttempt(failed.footprint(), missedAnExpiry);
           return true;
         });
+  }
+
+  private static void pause(int attempt) {
+    LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(FIRST_PAUSE_NANOS << attempt));
   }
 
   private static void release(@Nullable Reservation reservation) {
@@ -280,7 +286,7 @@ public final class StoreTransactionManager implements AutoCloseable {
     try {
       return work.get();
     } catch (RuntimeException | Error e) {
-      awaitVisible(transaction.readRevision());
+      committer.requireVisible(transaction.readRevision());
       throw e;
     }
   }
@@ -290,29 +296,14 @@ public final class StoreTransactionManager implements AutoCloseable {
    * visible. Throws {@code SHUTTING_DOWN} if the thread is interrupted.
    */
   public boolean awaitCommitAfter(Revision revision, Duration limit) {
-    return Committer.interruptibly(
-        () -> store.awaitVisible(new Revision(revision.value() + 1), limit));
-  }
-
-  void awaitVisible(Revision revision) {
-    committer.requireVisible(revision);
-  }
-
-  private void requireAnotherAttempt(int attempt, List<Conflict> conflicts) {
-    if (attempt >= settings.maxAttempts()) {
-      throw TransactionErrors.conflict(conflicts.getFirst().describe(), conflicts, attempt);
-    }
-  }
-
-  private static void pause(int attempt) {
-    LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(FIRST_PAUSE_NANOS << attempt));
+    return Waits.interruptibly(() -> store.awaitVisible(new Revision(revision.value() + 1), limit));
   }
 
   /**
    * Runs {@code work} on one state. Throws REVISION_IN_FUTURE, REVISION_LOST or REVISION_PRUNED.
    */
   public <T extends @Nullable Object> T read(ReadPoint point, Function<ReadView, T> work) {
-    try (Snapshot snapshot = reads.open(point)) {
+    try (Snapshot snapshot = host.open(point)) {
       return work.apply(new SnapshotReadView(snapshot, settings.limits()));
     }
   }
@@ -322,8 +313,8 @@ public final class StoreTransactionManager implements AutoCloseable {
    * states, and MALFORMED_REQUEST if {@code from} is the later state.
    */
   public <T> T diff(ReadPoint from, ReadPoint to, Function<SnapshotDiff, T> work) {
-    try (Snapshot earlier = reads.open(from);
-        Snapshot later = reads.open(to)) {
+    try (Snapshot earlier = host.open(from);
+        Snapshot later = host.open(to)) {
       if (earlier.revision().value() > later.revision().value()) {
         throw HistoryErrors.invertedPeriod(
             "revision " + earlier.revision(), "revision " + later.revision());
@@ -358,7 +349,7 @@ public final class StoreTransactionManager implements AutoCloseable {
       Revision since,
       ScanOptions options,
       BiFunction<Revision, ChangePage, T> work) {
-    try (Snapshot snapshot = reads.open(point)) {
+    try (Snapshot snapshot = host.open(point)) {
       return work.apply(snapshot.revision(), snapshot.changes(range, since, options));
     }
   }
@@ -373,18 +364,15 @@ public final class StoreTransactionManager implements AutoCloseable {
       @Nullable Attribution attribution,
       Consumer<AdaptiveBatchChunk> listener) {
     StallRetry retry = StallRetry.of(store, settings.stallTimeout());
-    return AdaptiveBatchWriter.create(
-        store,
-        writes -> {
-          var request =
-              CommitRequest.blind(writes, List.of(), new Provenance(null, label, attribution));
-          return retry.run(() -> committer.commit(request)).requireOrdered();
-        },
-        settings.batch(),
-        expected,
-        settings.limits(),
-        nanoTime,
-        listener);
+    var provenance = new Provenance(null, label, attribution);
+    var chunks =
+        new ChunkCommitter(
+            store,
+            writes ->
+                retry.run(
+                    () -> committer.order(CommitRequest.blind(writes, List.of(), provenance))));
+    return new AdaptiveBatchWriter(
+        chunks::begin, settings.batch(), expected, settings.limits(), host.nanoTime(), listener);
   }
 
   /**
@@ -457,11 +445,7 @@ public final class StoreTransactionManager implements AutoCloseable {
    * Age of the oldest open transaction, excluding the transactions of closures; 0 if there is none.
    */
   public long oldestAgeNanos() {
-    long oldest = 0;
-    for (Transaction transaction : open) {
-      oldest = Math.max(oldest, transaction.ageNanos());
-    }
-    return oldest;
+    return open.stream().mapToLong(Transaction::ageNanos).reduce(0, Math::max);
   }
 
   /** The number of commits that are ordered but not yet logged. */
@@ -474,7 +458,7 @@ public final class StoreTransactionManager implements AutoCloseable {
    * ordered commits, visible or not.
    */
   public OwnedRangeTransaction beginOwned(String owner, KeyRange range) {
-    return new OwnedRangeTransaction(this, committer, store.snapshotOfOrdered(), owner, range);
+    return new OwnedRangeTransaction(host, store.snapshotOfOrdered(), owner, range);
   }
 
   /**
@@ -485,8 +469,7 @@ public final class StoreTransactionManager implements AutoCloseable {
    * @return the number of records that this node has dropped
    */
   public long dropIdempotencyRecords(Duration age, Predicate<byte[]> mayDrop) {
-    var order = List.of(store.expiries().newDropOrder(age));
-    var _ = committer.commit(CommitRequest.blind(WriteSet.NONE, order, Provenance.NONE)).await();
+    committer.commitAlone(List.of(store.expiries().newDropOrder(age)), null);
     var _ = store.flush();
     return store.expiries().continueDrop(mayDrop, Integer.MAX_VALUE);
   }
@@ -525,7 +508,7 @@ public final class StoreTransactionManager implements AutoCloseable {
     end(
         () -> {
           try (timers) {
-            committer.closeToBeReplaced(reason);
+            committer.close(() -> StoreErrors.unavailable(reason));
           } finally {
             store.closeToBeReplaced(reason);
           }
@@ -540,22 +523,19 @@ public final class StoreTransactionManager implements AutoCloseable {
             store.abandon(reason);
           } finally {
             try (timers) {
-              committer.closeToBeReplaced(reason);
+              committer.close(() -> StoreErrors.unavailable(reason));
             }
           }
         });
   }
 
   private static void end(Runnable ending) {
-    Thread.Builder closer = Thread.ofPlatform().name("varve-manager-close");
-    try {
-      CompletableFuture.runAsync(ending, work -> closer.start(work)).join();
-    } catch (CompletionException e) {
-      switch (e.getCause()) {
-        case RuntimeException cause -> throw cause;
-        case Error cause -> throw cause;
-        case null, default -> throw e;
-      }
-    }
+    var _ =
+        Waits.onThread(
+            "varve-manager-close",
+            () -> {
+              ending.run();
+              return true;
+            });
   }
 }

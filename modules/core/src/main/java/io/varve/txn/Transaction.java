@@ -24,7 +24,6 @@ import io.varve.mvcc.coordination.CoordinationErrors;
 import io.varve.mvcc.coordination.JobId;
 import io.varve.mvcc.read.LatestVersionCheck;
 import io.varve.mvcc.read.Snapshot;
-import io.varve.txn.CommitRequest.Owner;
 import io.varve.txn.KeyReservations.Reservation;
 import io.varve.txn.append.GeneratedKeys;
 import io.varve.txn.buffer.OwnWritesScan;
@@ -46,7 +45,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +64,6 @@ public final class Transaction implements WriteView, AutoCloseable {
   private final TransactionBuffer buffer;
   private final TransactionHeap.Share heap;
   private final TransactionHost host;
-  private final LongSupplier nanoTime;
   private final long startNanos;
   private final boolean isTimed;
   private final Consumer<Transaction> onEnd;
@@ -105,24 +102,21 @@ public final class Transaction implements WriteView, AutoCloseable {
 
   Transaction(
       TransactionOptions options,
-      TransactionLimits limits,
       Snapshot snapshot,
       TransactionHost host,
-      LongSupplier nanoTime,
       Consumer<Transaction> onEnd) {
     this.options = options;
     this.attribution = options.attribution();
-    this.limits = limits;
+    this.limits = host.limits();
     this.heap = host.heap().open();
     this.buffer =
         new TransactionBuffer(
             limits, options.isolation() == Isolation.SERIALIZABLE, heap::growFrom);
     this.snapshot = snapshot.reportingExpiries(buffer::dependOn);
     this.host = host;
-    this.nanoTime = nanoTime;
-    this.startNanos = nanoTime.getAsLong();
+    this.startNanos = host.nanoTime().getAsLong();
     this.onEnd = onEnd;
-    this.isTimed = host.listener().begun();
+    this.isTimed = host.noteBegun();
   }
 
   public TransactionOptions options() {
@@ -165,11 +159,10 @@ public final class Transaction implements WriteView, AutoCloseable {
     Write own = buffer.written(key);
     if (own != null) {
       Value value = visible(own);
-      if (value == null) {
-        return null;
-      }
-      return new Entry(
-          key, withValue ? snapshot.resolve(key, value) : value.expiryOnly(), Revision.ZERO);
+      return value == null
+          ? null
+          : new Entry(
+              key, withValue ? snapshot.resolve(key, value) : value.expiryOnly(), Revision.ZERO);
     }
     if (buffer.deletedKeys().contains(key)) {
       return null;
@@ -251,20 +244,18 @@ public final class Transaction implements WriteView, AutoCloseable {
   public void put(Key key, Value value) {
     limits.check(key);
     limits.check(value);
-    requireWritable();
-    effective = null;
+    beginWrite();
     buffer.write(key, value);
   }
 
   @Override
   public void increment(Key key, long delta) {
     limits.check(key);
-    requireWritable();
+    beginWrite();
     if (buffer.written(key) != null || buffer.deletedKeys().contains(key)) {
       addNow(key, delta); // the sum does not depend on other transactions
     } else {
       long earlier = buffer.increments().getOrDefault(key, 0L);
-      effective = null;
       buffer.setIncrement(key, DecimalValue.sum(key, earlier, delta));
     }
   }
@@ -286,7 +277,7 @@ public final class Transaction implements WriteView, AutoCloseable {
   @Override
   public boolean touch(Key key, long expiresAtMs) {
     limits.check(key);
-    requireWritable();
+    beginWrite();
     resolveIncrement(key);
     Value renewed = renewed(key, expiresAtMs);
     requireActive(); // had it expired meanwhile, the snapshot would not hold any more
@@ -294,7 +285,6 @@ public final class Transaction implements WriteView, AutoCloseable {
       buffer.countOperation();
       return false;
     }
-    effective = null;
     buffer.write(key, renewed);
     return true;
   }
@@ -315,16 +305,14 @@ public final class Transaction implements WriteView, AutoCloseable {
   @Override
   public Key append(Key prefix, Value value) {
     limits.check(value);
-    requireWritable();
-    effective = null;
+    beginWrite();
     return buffer.append(prefix, value);
   }
 
   @Override
   public void delete(Key key) {
     limits.check(key);
-    requireWritable();
-    effective = null;
+    beginWrite();
     buffer.write(key, null);
   }
 
@@ -340,8 +328,7 @@ public final class Transaction implements WriteView, AutoCloseable {
    * keys in any other way.
    */
   void deleteStored(Key key) {
-    requireWritable();
-    effective = null;
+    beginWrite();
     deletesOnlyStored = true;
     buffer.write(key, null);
   }
@@ -349,11 +336,10 @@ public final class Transaction implements WriteView, AutoCloseable {
   @Override
   public void deleteRange(KeyRange range) {
     limits.check(range);
-    requireWritable();
+    beginWrite();
     if (!range.isEmpty()) {
       GeneratedKeys.requireInsideOrOutside(buffer.pendingKeys(), range, snapshot);
     }
-    effective = null;
     buffer.deleteRange(range);
   }
 
@@ -373,17 +359,16 @@ public final class Transaction implements WriteView, AutoCloseable {
     } else {
       requireActive();
     }
-    boolean isPossible = host.coordinator().isPossible(step);
-    if (isPossible
-        && step instanceof CoordinationStep.Fence fence
+    if (!host.coordinator().isPossible(step)) {
+      return false;
+    }
+    if (step instanceof CoordinationStep.Fence fence
         && fence.token() > readRevision().value()
         && options.isolation() != Isolation.SERIALIZABLE) {
       throw forbidWrites(CoordinationErrors.beganBeforeLock(fence.name()));
     }
-    if (isPossible) {
-      buffer.add(step);
-    }
-    return isPossible;
+    buffer.add(step);
+    return true;
   }
 
   @Override
@@ -419,10 +404,6 @@ public final class Transaction implements WriteView, AutoCloseable {
     return result;
   }
 
-  TransactionLimits limits() {
-    return limits;
-  }
-
   /**
    * Commits the transaction. When this returns {@code Committed}, all writes are visible and as
    * durable as the settings promise. Throws {@code TRANSACTION_EXPIRED}, {@code
@@ -451,27 +432,24 @@ public final class Transaction implements WriteView, AutoCloseable {
       if (e instanceof StoreException refusal && refusal.code() == ErrorCode.WRITE_STALL) {
         state.set(TransactionState.ACTIVE); // nothing was written, and a retry may succeed soon
       } else {
-        end(TransactionState.COMMITTING, TransactionState.ROLLED_BACK);
+        end(TransactionState.COMMITTING, TransactionOutcome.ERROR);
       }
       throw e;
     }
   }
 
   private CommitResult awaitAndEnd(Pending<CommitResult> commit) {
-    TransactionState end = TransactionState.ROLLED_BACK;
+    TransactionOutcome outcome = TransactionOutcome.ERROR;
     try {
       CommitResult result = commit.await();
-      end =
-          switch (result) {
-            case CommitResult.Committed _ -> TransactionState.COMMITTED;
-            case CommitResult.Conflicted conflicted -> {
-              conflicts = conflicted.conflicts();
-              yield TransactionState.CONFLICTED;
-            }
-          };
+      conflicts = result instanceof CommitResult.Conflicted(var found) ? found : List.of();
+      outcome =
+          result instanceof CommitResult.Committed
+              ? TransactionOutcome.COMMITTED
+              : TransactionOutcome.CONFLICT;
       return result;
     } finally {
-      end(TransactionState.COMMITTING, end);
+      end(TransactionState.COMMITTING, outcome);
     }
   }
 
@@ -485,15 +463,13 @@ public final class Transaction implements WriteView, AutoCloseable {
       if (options.isolation() == Isolation.SNAPSHOT && buffer.firstExpiry() != null) {
         dependOnWrittenKeysOnly();
       }
-      phases = isTimed ? PhaseTimes.start(nanoTime) : PhaseTimes.NONE;
-      Owner owner =
-          ownedWrites != null && ownedWrites.writes().equals(writes)
-              ? new Owner(ownedWrites.owner(), null)
-              : Owner.NONE;
+      phases = isTimed ? PhaseTimes.start(host.nanoTime()) : PhaseTimes.NONE;
+      String owner =
+          ownedWrites != null && ownedWrites.writes().equals(writes) ? ownedWrites.owner() : null;
       var provenance = new Provenance(options.id(), options.label(), attribution);
       var request =
           new CommitRequest(
-              writes, records, provenance, buffer, snapshot, owner, phases, reservation);
+              writes, records, provenance, buffer, snapshot, owner, null, phases, reservation);
       return host.committer().commit(request, this::coordinationRows);
     }
     if (buffer.hasWrites()) { // deletes of missing keys conflict as writes do
@@ -502,21 +478,18 @@ public final class Transaction implements WriteView, AutoCloseable {
         return Pending.of(new CommitResult.Conflicted(found));
       }
     }
-    CommitResult onlyRead = new CommitResult.Committed(snapshot.revision(), false);
-    if (!records.isEmpty()) {
-      // In a commit of their own. After it, all that was read is visible: it was ordered earlier.
-      var request =
-          CommitRequest.blind(
-              WriteSet.NONE, records, new Provenance(options.id(), options.label(), null));
-      return host.committer()
-          .commit(request)
-          .then(
-              commit -> {
-                var _ = commit.await();
-                return onlyRead;
-              });
+    CommitResult onlyRead = new CommitResult.Committed(snapshot.revision(), false, List.of());
+    if (records.isEmpty()) {
+      return Pending.of(onlyRead);
     }
-    return Pending.of(onlyRead);
+    // In a commit of their own. After it, all that was read is visible: it was ordered earlier.
+    var provenance = new Provenance(options.id(), options.label(), null);
+    var commit = host.committer().commit(CommitRequest.blind(WriteSet.NONE, records, provenance));
+    return commit.then(
+        stored -> {
+          var _ = stored.await();
+          return onlyRead;
+        });
   }
 
   private @Nullable CoordinationCommit coordinationRows(Consumer<CoordinationStep> refused) {
@@ -649,15 +622,14 @@ public final class Transaction implements WriteView, AutoCloseable {
    * kept. Reads still count for conflicts. Throws NOT_FOUND if there is no such savepoint.
    */
   public void rollbackTo(int savepoint) {
-    requireWritable();
+    beginWrite();
     buffer.rollbackTo(savepoint);
-    effective = null;
   }
 
   /** Rolls the transaction back. Throws if the transaction has already ended. */
   public void rollback() {
     requireActive();
-    if (!end(TransactionState.ACTIVE, TransactionState.ROLLED_BACK)) {
+    if (!end(TransactionState.ACTIVE, TransactionOutcome.ABORTED)) {
       throw refused();
     }
   }
@@ -668,58 +640,48 @@ public final class Transaction implements WriteView, AutoCloseable {
    */
   public boolean expireIfOverdue() {
     return ageNanos() > timeout().toNanos()
-        && end(TransactionState.ACTIVE, TransactionState.EXPIRED);
+        && end(TransactionState.ACTIVE, TransactionOutcome.EXPIRED);
   }
 
   /** Rolls the transaction back if it is still open. Idempotent. */
   @Override
   public void close() {
-    end(TransactionState.ACTIVE, TransactionState.ROLLED_BACK);
+    end(TransactionState.ACTIVE, TransactionOutcome.ABORTED);
   }
 
-  private boolean end(TransactionState from, TransactionState to) {
+  private boolean end(TransactionState from, TransactionOutcome outcome) {
+    TransactionState to =
+        switch (outcome) {
+          case COMMITTED -> TransactionState.COMMITTED;
+          case CONFLICT -> TransactionState.CONFLICTED;
+          case EXPIRED -> TransactionState.EXPIRED;
+          case ABORTED, ERROR -> TransactionState.ROLLED_BACK;
+        };
     if (!state.compareAndSet(from, to)) {
       return false;
     }
     snapshot.close();
     heap.release();
     onEnd.accept(this);
-    if (!conflicts.isEmpty()) {
-      host.hotKeys().note(conflicts);
-    }
-    host.listener()
-        .ended(
-            new TransactionEnd(
-                options,
-                outcome(from, to),
-                buffer.operations(),
-                ageNanos(),
-                isTimed,
-                phases,
-                conflicts));
+    host.noteEnded(
+        new TransactionEnd(
+            options, outcome, buffer.operations(), ageNanos(), isTimed, phases, conflicts));
     return true;
   }
 
-  private static TransactionOutcome outcome(TransactionState from, TransactionState to) {
-    return switch (to) {
-      case COMMITTED -> TransactionOutcome.COMMITTED;
-      case CONFLICTED -> TransactionOutcome.CONFLICT;
-      case EXPIRED -> TransactionOutcome.EXPIRED;
-      case ACTIVE, COMMITTING, ROLLED_BACK ->
-          from == TransactionState.COMMITTING
-              ? TransactionOutcome.ERROR
-              : TransactionOutcome.ABORTED;
-    };
-  }
-
   long ageNanos() {
-    return nanoTime.getAsLong() - startNanos;
+    return host.nanoTime().getAsLong() - startNanos;
   }
 
   private void requireActive() {
     if (state.get() != TransactionState.ACTIVE || expireIfOverdue()) {
       throw refused();
     }
+  }
+
+  private void beginWrite() {
+    requireWritable();
+    effective = null;
   }
 
   private void requireWritable() {

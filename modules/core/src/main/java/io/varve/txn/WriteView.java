@@ -55,11 +55,7 @@ public interface WriteView extends ReadView {
   void delete(Key key);
 
   /** Reads a page of a range and deletes its entries. Throws as {@link #put} does. */
-  default ScanPage pop(KeyRange range, ScanOptions page) {
-    ScanPage found = scan(range, page);
-    found.entries().forEach(entry -> delete(entry.key()));
-    return found;
-  }
+  ScanPage pop(KeyRange range, ScanOptions page);
 
   /**
    * Deletes all keys of a range, at the same cost for any number of keys. Throws as {@link #put}

@@ -109,7 +109,7 @@ final class CommitterTest {
   }
 
   private static CommitResult committed(long revision) {
-    return new CommitResult.Committed(new Revision(revision), true);
+    return new CommitResult.Committed(new Revision(revision), true, List.of());
   }
 
   private static StoreException failure(Future<?> task) throws InterruptedException {
@@ -193,8 +193,7 @@ final class CommitterTest {
                             String before = get(view, "n");
                             int n = before == null ? 0 : Integer.parseInt(before);
                             view.put(Key.of("n"), Value.of(Integer.toString(n + 1)));
-                          }),
-                      true)));
+                          }), true, List.of())));
     }
 
     long done = 0;

@@ -67,14 +67,7 @@ final class RangeOwnersTest {
               });
       var request =
           new CommitRequest(
-              WRITES,
-              List.of(),
-              Provenance.NONE,
-              null,
-              null,
-              CommitRequest.Owner.NONE,
-              phases,
-              null);
+              WRITES, List.of(), Provenance.NONE, null, null, null, null, phases, null);
 
       StoreFailure.expect(ErrorCode.RANGE_IS_MIRRORED, () -> committer.commit(request));
       assertThat(fixture.get("r/k")).isNull();

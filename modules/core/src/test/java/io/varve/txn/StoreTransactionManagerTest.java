@@ -306,7 +306,7 @@ final class StoreTransactionManagerTest {
       assertThat(interactive.get(A)).isNull();
     }
     log.open();
-    assertThat(reader.get()).isEqualTo(new Executed<>(true, new Revision(1), false, 1));
+    assertThat(reader.get()).isEqualTo(new Executed<>(true, new Revision(1), false, 1, List.of()));
     writer.get();
     assertThat(fixture.get("a")).isEqualTo("1");
   }
@@ -523,7 +523,8 @@ final class StoreTransactionManagerTest {
       assertThat(transaction.state()).isEqualTo(TransactionState.ACTIVE);
 
       fixture.store.flush();
-      assertThat(transaction.commit()).isEqualTo(new CommitResult.Committed(new Revision(3), true));
+      assertThat(transaction.commit())
+          .isEqualTo(new CommitResult.Committed(new Revision(3), true, List.of()));
     }
     assertThat(fixture.put("c", "1")).isEqualTo(4);
   }

@@ -26,6 +26,7 @@ import io.varve.txn.options.TransactionLimits;
 import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
@@ -122,7 +123,8 @@ final class TransactionTest {
       transaction.put(Key.of("c"), Value.of("own"));
       transaction.delete(Key.of("c"));
       assertThat(transaction.hasWrites()).isFalse();
-      assertThat(transaction.commit()).isEqualTo(new CommitResult.Committed(before, false));
+      assertThat(transaction.commit())
+          .isEqualTo(new CommitResult.Committed(before, false, List.of()));
     }
     assertThat(manager.store.visible()).isEqualTo(before);
   }
@@ -361,7 +363,8 @@ final class TransactionTest {
       transaction.get(A);
       manager.put("a", "2");
 
-      assertThat(transaction.commit()).isEqualTo(new CommitResult.Committed(before, false));
+      assertThat(transaction.commit())
+          .isEqualTo(new CommitResult.Committed(before, false, List.of()));
       assertThat(transaction.state()).isEqualTo(TransactionState.COMMITTED);
     }
     assertThat(manager.log.written()).hasSize(2);
@@ -387,7 +390,8 @@ final class TransactionTest {
     assertThat(manager.transactions.activeTransactions()).isEqualTo(1);
     assertThat(manager.store.status().snapshots().open()).isEqualTo(1);
 
-    assertThat(transaction.commit()).isEqualTo(new CommitResult.Committed(new Revision(1), true));
+    assertThat(transaction.commit())
+        .isEqualTo(new CommitResult.Committed(new Revision(1), true, List.of()));
 
     assertFreed();
     assertFinished(transaction);
@@ -558,7 +562,7 @@ final class TransactionTest {
 
       assertThat(get(transaction, "a")).isEqualTo("1");
       assertThat(transaction.commit())
-          .isEqualTo(new CommitResult.Committed(new Revision(1), false));
+          .isEqualTo(new CommitResult.Committed(new Revision(1), false, List.of()));
     }
   }
 

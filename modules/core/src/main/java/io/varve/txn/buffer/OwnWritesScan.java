@@ -18,17 +18,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Scans a snapshot merged with a transaction's own writes. */
-public final class OwnWritesScan {
+public record OwnWritesScan(Snapshot snapshot, TransactionBuffer buffer) {
   /** Keys that are read at a time after a full page, to find out whether an entry follows. */
   private static final int LOOK_AHEAD_KEYS = 16;
-
-  private final Snapshot snapshot;
-  private final TransactionBuffer buffer;
-
-  public OwnWritesScan(Snapshot snapshot, TransactionBuffer buffer) {
-    this.snapshot = snapshot;
-    this.buffer = buffer;
-  }
 
   /** A part of a range in which a range delete covers either all keys or none. */
   private record Part(KeyRange range, boolean isDeleted) {}
@@ -83,7 +75,9 @@ public final class OwnWritesScan {
         keys += is == was ? 0 : is ? 1 : -1;
       }
       if (stored.rest() != null || keys >= limit) {
-        return new KeyCount(keys, behind(covered, range));
+        Key edge = covered.end();
+        boolean isAtEnd = edge == null || edge.equals(range.end());
+        return new KeyCount(keys, isAtEnd ? null : new KeyRange(edge, range.end()));
       }
     }
     return new KeyCount(keys, null);
@@ -148,11 +142,5 @@ public final class OwnWritesScan {
     return reverse
         ? new KeyRange(rest.end(), range.end())
         : new KeyRange(range.start(), rest.start());
-  }
-
-  /** The part of {@code range} above {@code covered}, or null. */
-  private static @Nullable KeyRange behind(KeyRange covered, KeyRange range) {
-    Key edge = covered.end();
-    return edge == null || edge.equals(range.end()) ? null : new KeyRange(edge, range.end());
   }
 }

@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
@@ -32,7 +33,6 @@ public final class TransactionBuffer {
   /** Heap bytes of a write or read besides its data: objects and table entries. */
   private static final int OVERHEAD_BYTES = 150;
 
-  private static final int NO_STEP = -1;
   private static final int MAX_RESERVED_KEYS = 16_000;
 
   /**
@@ -62,8 +62,8 @@ public final class TransactionBuffer {
   /** Ranges that were deleted. The remaining writes in such a range were made after the delete. */
   private final List<KeyRange> deletedRanges = new ArrayList<>();
 
-  /** {@link #deletedRanges} as a set of keys; null after a change. */
-  private @Nullable KeyRanges deletedKeys = KeyRanges.NONE;
+  /** {@link #deletedRanges} as a set of keys. */
+  private KeyRanges deletedKeys = KeyRanges.NONE;
 
   /** Puts whose keys the commit generates, including puts that a range delete has undone since. */
   private final List<Append> appends = new ArrayList<>();
@@ -87,16 +87,15 @@ public final class TransactionBuffer {
   private long readBytes;
 
   /**
-   * The state that each write replaced since {@link #begin} or the first savepoint, newest last.
+   * The actions that undo each change since {@link #begin} or the first savepoint, newest last.
    * Null outside of a step if there is no savepoint.
    */
-  private @Nullable List<Undo> undo;
+  private @Nullable List<Runnable> journal;
 
-  /** Index in {@link #undo} at which the current step begins, or -1. */
-  private int stepStart = NO_STEP;
+  /** Where the current step begins, or null. */
+  private @Nullable Position stepStart;
 
-  /** The index of each savepoint in {@link #undo}. */
-  private final List<Integer> savepoints = new ArrayList<>();
+  private final List<Position> savepoints = new ArrayList<>();
 
   /**
    * Whether the journal has a {@linkplain WriteMap#mark mark} since the newest step or savepoint
@@ -107,32 +106,8 @@ public final class TransactionBuffer {
   /** Heap bytes of the replaced writes. */
   private long undoBytes;
 
-  /** An entry of the journal. */
-  private sealed interface Undo {
-    default @Nullable Write write() {
-      return null;
-    }
-  }
-
-  /** The increment of a key before a change; {@code delta} is null if the key had none. */
-  private record ReplacedIncrement(Key key, @Nullable Long delta) implements Undo {}
-
-  /**
-   * The state of a key before a write.
-   *
-   * @param key the key; null if a range was deleted or a put was appended
-   * @param write the write that was replaced, or null; without a key, the appended put
-   * @param mark a mark of {@link #writes}, or 0
-   */
-  private record Replaced(
-      @Nullable Key key, @Nullable Write write, @Nullable CoordinationStep step, int mark)
-      implements Undo {
-    static final Replaced RANGE = new Replaced(null, null);
-
-    Replaced(@Nullable Key key, @Nullable Write write) {
-      this(key, write, null, 0);
-    }
-  }
+  /** A place in the journal, and the value of {@link #undoBytes} there. */
+  private record Position(int entries, long bytes) {}
 
   /**
    * A put under its pending key.
@@ -140,10 +115,6 @@ public final class TransactionBuffer {
    * @param rangesBefore how many of the deleted ranges were deleted before this put
    */
   private record Append(Write write, int rangesBefore) {}
-
-  public TransactionBuffer(TransactionLimits limits, boolean tracksReads) {
-    this(limits, tracksReads, _ -> {});
-  }
 
   /** Passes the heap bytes to {@code beforeGrowth} before each operation, which it may refuse. */
   public TransactionBuffer(
@@ -171,14 +142,15 @@ public final class TransactionBuffer {
     }
     countOperation();
     dropIncrement(key);
-    if (undo != null && !isMarked && writes.keyNumbers() > 0) {
-      note(new Replaced(null, null, null, writes.mark()));
+    if (journal != null && !isMarked && writes.keyNumbers() > 0) {
+      int mark = writes.mark();
+      note(null, () -> writes.forgetSince(mark));
       isMarked = true;
     }
     int numbers = writes.keyNumbers();
     Write before = writes.set(key, write);
     if (!isMarked || writes.keyNumbers() == numbers) {
-      note(new Replaced(key, before));
+      note(before, () -> writes.set(key, before));
     }
   }
 
@@ -189,12 +161,14 @@ public final class TransactionBuffer {
       limits.checkBytes(bytes() + incrementBytes(key));
     }
     countOperation();
-    note(new ReplacedIncrement(key, replaceIncrement(key, delta)));
+    Long before = replaceIncrement(key, delta);
+    note(null, () -> replaceIncrement(key, before));
   }
 
   private void dropIncrement(Key key) {
     if (increments.containsKey(key)) {
-      note(new ReplacedIncrement(key, replaceIncrement(key, null)));
+      Long before = replaceIncrement(key, null);
+      note(null, () -> replaceIncrement(key, before));
     }
   }
 
@@ -241,10 +215,11 @@ public final class TransactionBuffer {
     return writes.bytes() + otherBytes;
   }
 
-  private void note(Undo before) {
-    if (undo != null) {
-      undo.add(before);
-      undoBytes += OVERHEAD_BYTES + bytes(before.write());
+  /** Adds {@code undo} to the journal, which thereby keeps the write {@code kept} in the heap. */
+  private void note(@Nullable Write kept, Runnable undo) {
+    if (journal != null) {
+      journal.add(undo);
+      undoBytes += OVERHEAD_BYTES + bytes(kept);
     }
   }
 
@@ -257,12 +232,19 @@ public final class TransactionBuffer {
     countOperation();
     incrementedIn(range).forEach(this::dropIncrement);
     for (Key key : keysWrittenIn(range)) {
-      note(new Replaced(key, writes.set(key, null)));
+      Write before = writes.set(key, null);
+      note(before, () -> writes.set(key, before));
     }
     if (!range.isEmpty()) {
-      note(Replaced.RANGE);
+      KeyRanges before = deletedKeys;
+      note(
+          null,
+          () -> {
+            deletedRanges.removeLast();
+            deletedKeys = before;
+          });
       deletedRanges.add(range);
-      deletedKeys = null;
+      deletedKeys = KeyRanges.of(deletedRanges);
       readBytes += bytes(range); // not subtracted if the delete is undone, as for reads
     }
   }
@@ -281,12 +263,7 @@ public final class TransactionBuffer {
 
   /** The keys that were deleted with ranges; some may have been written since. */
   public KeyRanges deletedKeys() {
-    KeyRanges deleted = deletedKeys;
-    if (deleted == null) {
-      deleted = KeyRanges.of(deletedRanges);
-      deletedKeys = deleted;
-    }
-    return deleted;
+    return deletedKeys;
   }
 
   /** Whether the transaction has written or deleted a key of {@code range}. */
@@ -303,7 +280,7 @@ public final class TransactionBuffer {
     limits.check(write.key());
     limits.checkBytes(bytes() + write.bytes());
     countOperation();
-    note(new Replaced(null, write));
+    note(write, () -> otherBytes -= appends.removeLast().write().bytes());
     appends.add(new Append(write, deletedRanges.size()));
     otherBytes += write.bytes();
     return write.key();
@@ -349,7 +326,12 @@ public final class TransactionBuffer {
     if (steps.add(step)) {
       otherBytes += step.bytes();
       if (step.writes()) {
-        note(new Replaced(null, null, step, 0));
+        note(
+            null,
+            () -> {
+              steps.remove(step);
+              otherBytes -= step.bytes();
+            });
       }
     }
   }
@@ -442,63 +424,41 @@ public final class TransactionBuffer {
 
   /** Begins a step, whose writes {@link #undo()} can undo. Steps do not nest. */
   public void begin() {
-    if (stepStart != NO_STEP) {
+    if (stepStart != null) {
       throw new IllegalStateException(
           "Cannot begin an atomic step: the previous one has not ended.");
     }
-    stepStart = journal().size();
-    isMarked = false;
+    stepStart = markPosition();
   }
 
-  private List<Undo> journal() {
-    List<Undo> journal = undo;
+  private Position markPosition() {
     if (journal == null) {
       journal = new ArrayList<>();
-      undo = journal;
     }
-    return journal;
+    isMarked = false;
+    return new Position(journal.size(), undoBytes);
   }
 
   public void undo() {
-    if (stepStart == NO_STEP) {
+    if (stepStart == null) {
       throw new IllegalStateException("There is no atomic step to undo; call begin first.");
     }
     undoTo(stepStart);
   }
 
-  private void undoTo(int position) {
-    List<Undo> later = journal().subList(position, journal().size());
-    for (Undo entry : later.reversed()) {
-      undoBytes -= OVERHEAD_BYTES + bytes(entry.write());
-      switch (entry) {
-        case ReplacedIncrement(Key key, var delta) -> replaceIncrement(key, delta);
-        case Replaced before -> restore(before);
-      }
+  private void undoTo(Position position) {
+    List<Runnable> all = Objects.requireNonNull(journal);
+    while (all.size() > position.entries()) {
+      all.removeLast().run();
     }
-    later.clear();
+    undoBytes = position.bytes();
     isMarked = false;
   }
 
-  private void restore(Replaced before) {
-    if (before.key() != null) {
-      writes.set(before.key(), before.write());
-    } else if (before.mark() > 0) {
-      writes.forgetSince(before.mark());
-    } else if (before.step() != null) {
-      steps.remove(before.step());
-      otherBytes -= before.step().bytes();
-    } else if (before.write() != null) {
-      otherBytes -= appends.removeLast().write().bytes();
-    } else {
-      deletedRanges.removeLast();
-      deletedKeys = null;
-    }
-  }
-
   public void end() {
-    stepStart = NO_STEP;
+    stepStart = null;
     if (savepoints.isEmpty()) {
-      undo = null;
+      journal = null;
       undoBytes = 0;
       isMarked = false;
       writes.dropMarks();
@@ -507,8 +467,7 @@ public final class TransactionBuffer {
 
   /** Creates a savepoint and returns its number, from 1. */
   public int savepoint() {
-    savepoints.add(journal().size());
-    isMarked = false;
+    savepoints.add(markPosition());
     return savepoints.size();
   }
 

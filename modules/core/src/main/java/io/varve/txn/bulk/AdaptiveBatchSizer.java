@@ -1,7 +1,9 @@
 package io.varve.txn.bulk;
 
+import io.varve.model.Revision;
 import io.varve.txn.bulk.AdaptiveBatchSettings.Feedback;
 import java.util.Arrays;
+import java.util.function.Supplier;
 import java.util.stream.DoubleStream;
 
 /**
@@ -38,35 +40,21 @@ final class AdaptiveBatchSizer {
     return chunk;
   }
 
-  /** How long an entry may wait for the rest of its chunk. */
-  long maxDelayNanos() {
-    return settings.maxDelay().toNanos();
-  }
-
-  /** Whether a chunk of this size is full. */
-  boolean isFull(long entries, long bytes) {
-    return entries >= chunk || bytes >= settings.maxBytes();
-  }
-
   /** Learns from a chunk that was written, and sizes the next chunk. */
   void written(long entries, long nanos) {
-    double rate = entries * 1e9 / Math.max(1, nanos);
-    rates[measured % rates.length] = rate;
-    chunks++;
-    measured++;
-    sum += rate;
-    best = Math.max(best, rate);
-    last = rate;
+    count(entries, nanos);
+    rates[measured++ % rates.length] = last;
+    sum += last;
     Feedback rule = settings.feedback();
     double factor = rsd() <= rule.targetRsd() ? 1 + rule.adjustUp() : 1 - rule.adjustDown();
     chunk = clamp(Math.round(chunk * factor));
   }
 
   /**
-   * Counts a chunk that was ended by the maximum delay. The rate of such a chunk is determined by
-   * the sender, so the chunk does not affect the size of the next chunk.
+   * Counts a chunk without sizing the next one. That is all for a chunk that the maximum delay has
+   * ended, because the sender determines its rate.
    */
-  void writtenEarly(long entries, long nanos) {
+  void count(long entries, long nanos) {
     chunks++;
     last = entries * 1e9 / Math.max(1, nanos);
     best = Math.max(best, last);
@@ -76,45 +64,29 @@ final class AdaptiveBatchSizer {
     return Math.clamp(entries, settings.minChunk(), settings.maxChunk());
   }
 
-  int chunks() {
-    return chunks;
+  /** Describes the chunk that was written last. */
+  AdaptiveBatchChunk lastChunk(long entries, Supplier<Revision> revision) {
+    return new AdaptiveBatchChunk(chunks, entries, last, rsd(), revision);
   }
 
-  /** The mean throughput of all chunks, in entries per second. */
-  double averageRate() {
-    return measured == 0 ? last : sum / measured;
-  }
-
-  /** The throughput of the fastest chunk, in entries per second. */
-  double bestRate() {
-    return best;
-  }
-
-  /** The throughput of the last chunk, in entries per second. */
-  double lastRate() {
-    return last;
-  }
-
-  /** The mean throughput of the chunks in the window, in entries per second. */
-  double windowRate() {
-    return window().average().orElse(0);
+  /** Describes all chunks so far. */
+  AdaptiveBatchReport report(long entries, Revision revision) {
+    double average = measured == 0 ? last : sum / measured;
+    return new AdaptiveBatchReport(
+        entries, chunks, chunk, average, best, window().average().orElse(0), rsd(), revision);
   }
 
   private DoubleStream window() {
     return Arrays.stream(rates).limit(measured);
   }
 
-  /** Standard deviation of the throughput over the window, in entries a second. */
-  double standardDeviation() {
-    double mean = windowRate();
-    return Math.sqrt(window().map(rate -> (rate - mean) * (rate - mean)).average().orElse(0));
-  }
-
   /**
-   * {@link #standardDeviation()} as a fraction of {@link #windowRate()}; 0 before the second chunk.
+   * The standard deviation of the throughput over the window, as a fraction of its mean; 0 before
+   * the second chunk.
    */
-  double rsd() {
-    double mean = windowRate();
-    return mean == 0 ? 0 : standardDeviation() / mean;
+  private double rsd() {
+    double mean = window().average().orElse(0);
+    double variance = window().map(rate -> (rate - mean) * (rate - mean)).average().orElse(0);
+    return mean == 0 ? 0 : Math.sqrt(variance) / mean;
   }
 }

@@ -1,12 +1,12 @@
 package io.varve.txn.bulk;
 
-import io.varve.log.WriteSet;
 import io.varve.log.packed.WriteMap;
 import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.Value;
-import io.varve.mvcc.MvccStore;
+import io.varve.model.Waits;
 import io.varve.txn.options.TransactionLimits;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AdaptiveBatchWriter {
   private final Function<WriteMap, Supplier<Revision>> commit;
+  private final AdaptiveBatchSettings settings;
   private final AdaptiveBatchSizer batch;
   private final TransactionLimits limits;
   private final LongSupplier nanoTime;
@@ -40,50 +41,32 @@ public final class AdaptiveBatchWriter {
   private long openedNanos;
 
   private long entries;
-  private Revision last = Revision.ZERO;
 
-  /** Waits for the chunk that is being committed. */
-  private @Nullable Supplier<Revision> inFlight;
-
-  /**
-   * @param commit orders a chunk; the supplier it returns waits until the chunk is committed
-   * @param listener receives each chunk, in order, once the chunk is submitted; all earlier chunks
-   *     are committed by then
-   */
-  AdaptiveBatchWriter(
-      Function<WriteMap, Supplier<Revision>> commit,
-      AdaptiveBatchSizer batch,
-      TransactionLimits limits,
-      LongSupplier nanoTime,
-      Consumer<AdaptiveBatchChunk> listener) {
-    this.commit = commit;
-    this.batch = batch;
-    this.limits = limits;
-    this.nanoTime = nanoTime;
-    this.listener = listener;
-    this.startedNanos = nanoTime.getAsLong();
-  }
+  /** Waits for the last chunk, which may not be committed yet. */
+  private Supplier<Revision> last = () -> Revision.ZERO;
 
   /**
    * Creates a writer for one load.
    *
-   * @param commit orders writes; the supplier it returns waits until they are committed
+   * @param commit orders a chunk; the supplier it returns waits until the chunk is committed
    * @param expected the number of entries to come, or 0 if unknown
+   * @param listener receives each chunk, in order, once the chunk is submitted; all earlier chunks
+   *     are committed by then
    */
-  public static AdaptiveBatchWriter create(
-      MvccStore store,
-      Function<WriteSet, Supplier<Revision>> commit,
+  public AdaptiveBatchWriter(
+      Function<WriteMap, Supplier<Revision>> commit,
       AdaptiveBatchSettings settings,
       long expected,
       TransactionLimits limits,
       LongSupplier nanoTime,
       Consumer<AdaptiveBatchChunk> listener) {
-    return new AdaptiveBatchWriter(
-        new ChunkCommitter(store, commit)::begin,
-        new AdaptiveBatchSizer(settings, expected),
-        limits,
-        nanoTime,
-        listener);
+    this.commit = commit;
+    this.settings = settings;
+    this.batch = new AdaptiveBatchSizer(settings, expected);
+    this.limits = limits;
+    this.nanoTime = nanoTime;
+    this.listener = listener;
+    this.startedNanos = nanoTime.getAsLong();
   }
 
   /** Adds a put, and commits the chunk if it is full. */
@@ -105,7 +88,7 @@ public final class AdaptiveBatchWriter {
     chunk.put(key, value);
     entries++;
     chunkEntries++;
-    if (batch.isFull(chunk.size(), chunk.bytes())) {
+    if (chunk.size() >= batch.chunk() || chunk.bytes() >= settings.maxBytes()) {
       commitChunk(true);
     }
   }
@@ -122,7 +105,7 @@ public final class AdaptiveBatchWriter {
   public long nanosLeft() {
     return chunk.isEmpty()
         ? Long.MAX_VALUE
-        : Math.max(0, openedNanos + batch.maxDelayNanos() - nanoTime.getAsLong());
+        : Math.max(0, openedNanos + settings.maxDelay().toNanos() - nanoTime.getAsLong());
   }
 
   /**
@@ -140,21 +123,17 @@ public final class AdaptiveBatchWriter {
     // Even if the commit fails, this chunk is not committed a second time.
     chunk = new WriteMap();
     chunkEntries = 0;
-    Supplier<Revision> before = inFlight;
-    Supplier<Revision> now = new SharedCommitFuture(commit.apply(writes));
-    inFlight = now;
-    if (before != null) {
-      last = before.get();
-    }
+    Supplier<Revision> before = last;
+    last = shared(commit.apply(writes));
+    var _ = before.get();
     long nanos = nanoTime.getAsLong();
     if (measured) {
       batch.written(written, nanos - startedNanos);
     } else {
-      batch.writtenEarly(written, nanos - startedNanos);
+      batch.count(written, nanos - startedNanos);
     }
     startedNanos = nanos;
-    listener.accept(
-        new AdaptiveBatchChunk(batch.chunks(), written, batch.lastRate(), batch.rsd(), now));
+    listener.accept(batch.lastChunk(written, last));
   }
 
   /** Commits the remaining entries and returns the result of the load. */
@@ -162,18 +141,20 @@ public final class AdaptiveBatchWriter {
     if (!chunk.isEmpty()) {
       commitChunk(true);
     }
-    if (inFlight != null) {
-      last = inFlight.get();
-      inFlight = null;
-    }
-    return new AdaptiveBatchReport(
-        entries,
-        batch.chunks(),
-        batch.chunk(),
-        batch.averageRate(),
-        batch.bestRate(),
-        batch.windowRate(),
-        batch.rsd(),
-        last);
+    return batch.report(entries, last.get());
+  }
+
+  /**
+   * Lets several threads wait for a commit that only one thread at a time may wait for, and
+   * remembers its outcome. The task forgets {@code commit} once it has run, and with it the writes.
+   */
+  private static Supplier<Revision> shared(Supplier<Revision> commit) {
+    var task = new FutureTask<>(commit::get);
+    return () -> {
+      synchronized (task) {
+        task.run();
+      }
+      return Waits.resultOf(task);
+    };
   }
 }

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * Commits the chunks of one load. Deletes of missing keys are left out, so they create no version,
  * and a chunk that has only such deletes creates no revision. Used by one thread.
  */
-final class ChunkCommitter {
+public final class ChunkCommitter {
   private final MvccStore store;
   private final Function<WriteSet, Supplier<Revision>> commit;
 
@@ -26,7 +26,7 @@ final class ChunkCommitter {
    * Creates a committer. {@code commit} orders writes, and returns a supplier that waits until the
    * writes are committed.
    */
-  ChunkCommitter(MvccStore store, Function<WriteSet, Supplier<Revision>> commit) {
+  public ChunkCommitter(MvccStore store, Function<WriteSet, Supplier<Revision>> commit) {
     this.store = store;
     this.commit = commit;
   }
@@ -35,7 +35,7 @@ final class ChunkCommitter {
    * Orders a chunk, and returns a supplier that waits until the chunk is committed. The caller must
    * have waited for all chunks but the previous chunk.
    */
-  Supplier<Revision> begin(WriteMap chunk) {
+  public Supplier<Revision> begin(WriteMap chunk) {
     List<Write> changes;
     try (Snapshot newest = store.snapshot()) {
       changes = chunk.toListWithoutDeletes(key -> !isBeingPut(key) && newest.head(key) == null);

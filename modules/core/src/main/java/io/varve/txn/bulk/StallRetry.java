@@ -1,6 +1,6 @@
 package io.varve.txn.bulk;
 
-import io.varve.model.StoreErrors;
+import io.varve.model.Waits;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.model.status.EngineTickers;
@@ -63,16 +63,12 @@ public final class StallRetry {
           throw e;
         }
       }
-      pause();
-    }
-  }
-
-  private void pause() {
-    try {
-      Thread.sleep(stallTimeout.dividedBy(PAUSES_PER_TIMEOUT));
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw StoreErrors.shuttingDown();
+      var _ =
+          Waits.interruptibly(
+              () -> {
+                Thread.sleep(stallTimeout.dividedBy(PAUSES_PER_TIMEOUT));
+                return true;
+              });
     }
   }
 }

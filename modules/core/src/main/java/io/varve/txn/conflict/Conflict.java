@@ -4,7 +4,6 @@ import io.varve.model.Key;
 import io.varve.model.Revision;
 import io.varve.model.TransactionErrors;
 import io.varve.model.api.StoreException;
-import io.varve.mvcc.expiry.Expiry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,36 +33,26 @@ public record Conflict(
     return TransactionErrors.endedByConflict(conflicts.getFirst().describe(), conflicts);
   }
 
-  /**
-   * Returns the conflict between a transaction that read {@code snapshot} and the expiry of a key.
-   */
-  public static Conflict with(Expiry expiry, long snapshot) {
-    return new Conflict(
-        expiry.key(), ConflictKind.EXPIRED, new Revision(snapshot), expiry.revision(), null, null);
+  /** Returns a conflict in which no other transaction is known. */
+  public static Conflict of(@Nullable Key key, ConflictKind kind, long snapshot, long revision) {
+    return new Conflict(key, kind, new Revision(snapshot), new Revision(revision), null, null);
   }
 
   /** Describes the conflict to the user in a sentence. */
   public String describe() {
-    if (kind == ConflictKind.TOO_OLD) {
-      return "The transaction read revision "
-          + snapshotRevision
-          + "; conflicts are remembered from revision "
-          + conflictRevision
-          + " on. Run it again.";
-    }
-    if (kind == ConflictKind.EXPIRED) {
-      return "Key " + key + " expired after this transaction began. Run it again.";
-    }
-    if (kind == ConflictKind.LEASE_LOST) {
-      return "The lease on " + key + " ended before this transaction could commit.";
-    }
-    String subject =
-        kind == ConflictKind.RANGE ? "Key " + key + " in a scanned range" : "Key " + key;
-    return subject
-        + " was written at revision "
-        + conflictRevision
-        + ", after this transaction's snapshot "
-        + snapshotRevision
-        + ".";
+    return switch (kind) {
+      case TOO_OLD ->
+          "The transaction read revision %s; conflicts are remembered from revision %s on. Run it again."
+              .formatted(snapshotRevision, conflictRevision);
+      case EXPIRED -> "Key " + key + " expired after this transaction began. Run it again.";
+      case LEASE_LOST -> "The lease on " + key + " ended before this transaction could commit.";
+      case RANGE -> describeWrite(key + " in a scanned range");
+      case WRITE_WRITE, READ_WRITE -> describeWrite(String.valueOf(key));
+    };
+  }
+
+  private String describeWrite(String subject) {
+    return "Key %s was written at revision %s, after this transaction's snapshot %s."
+        .formatted(subject, conflictRevision, snapshotRevision);
   }
 }

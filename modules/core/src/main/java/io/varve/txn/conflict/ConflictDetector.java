@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the conflicts that keep a transaction from committing. Thread-safe. */
-public final class ConflictDetector {
+public record ConflictDetector(CommitPipeline commits) {
   /*
    * Backward validation, first committer wins (Kung and Robinson, "On Optimistic Methods for
    * Concurrency Control", 1981). A transaction is refused if a key it wrote, or under SERIALIZABLE
@@ -35,12 +35,6 @@ public final class ConflictDetector {
    */
   private static final int MAX_REPORTED = 16;
 
-  private final CommitPipeline commits;
-
-  public ConflictDetector(CommitPipeline commits) {
-    this.commits = commits;
-  }
-
   /**
    * Returns the conflicts of a transaction with commits above {@code checked}, or an empty list.
    *
@@ -51,14 +45,7 @@ public final class ConflictDetector {
     MemTables recent = commits.memTables();
     long horizon = recent.conflictHorizon();
     if (snapshot < horizon) {
-      return List.of(
-          new Conflict(
-              null,
-              ConflictKind.TOO_OLD,
-              new Revision(snapshot),
-              new Revision(horizon),
-              null,
-              null));
+      return List.of(Conflict.of(null, ConflictKind.TOO_OLD, snapshot, horizon));
     }
     long ordered = commits.lastOrdered();
     if (ordered <= checked) {

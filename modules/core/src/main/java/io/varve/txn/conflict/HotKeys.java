@@ -3,7 +3,6 @@ package io.varve.txn.conflict;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.Key;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -107,10 +106,11 @@ public final class HotKeys {
     rotateWindow();
     Map<Key, Frequent> both = new HashMap<>(before);
     current.forEach((key, count) -> both.merge(key, count, Frequent::plus));
-    List<Frequent> sorted = new ArrayList<>(both.values());
-    sorted.removeIf(frequent -> !shown.test(frequent.key()));
-    sorted.sort(
-        Comparator.comparingLong(Frequent::conflicts).reversed().thenComparing(Frequent::key));
-    return List.copyOf(sorted.subList(0, Math.min(limit, sorted.size())));
+    return both.values().stream()
+        .filter(frequent -> shown.test(frequent.key()))
+        .sorted(
+            Comparator.comparingLong(Frequent::conflicts).reversed().thenComparing(Frequent::key))
+        .limit(limit)
+        .toList();
   }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("EnumOrdinal") // array indexes, never stored: a map would allocate
 public final class PhaseTimes {
   private static final long ABSENT = -1;
-  private static final CommitPhase[] PHASES = CommitPhase.values();
+  private static final int PHASES = CommitPhase.values().length;
 
   /**
    * The times of a transaction that is not timed or never tried to commit. Never reads the clock.
@@ -19,7 +19,7 @@ public final class PhaseTimes {
   public static final PhaseTimes NONE = new PhaseTimes(null);
 
   private final @Nullable LongSupplier nanoTime;
-  private final long[] nanos = new long[PHASES.length];
+  private final long[] nanos = new long[PHASES];
   private long lastNanos;
 
   private PhaseTimes(@Nullable LongSupplier nanoTime) {
@@ -63,10 +63,6 @@ public final class PhaseTimes {
   }
 
   public long sumNanos() {
-    long sum = 0;
-    for (CommitPhase phase : PHASES) {
-      sum += nanos(phase);
-    }
-    return sum;
+    return Arrays.stream(nanos).filter(each -> each != ABSENT).sum();
   }
 }

@@ -77,14 +77,6 @@ final class KeyTurns {
     return turn;
   }
 
-  private synchronized void end(Turn turn) {
-    if (turn.isGranted() && !turn.isReleased) {
-      turn.timeout.noteReleased(System.nanoTime() - turn.grantedNanos);
-    }
-    turn.isReleased = true;
-    remove(turn);
-  }
-
   private synchronized void remove(Turn turn) {
     SequencedSet<Turn> queue = queues.get(turn.key);
     if (queue == null || !queue.remove(turn)) {
@@ -156,7 +148,13 @@ final class KeyTurns {
 
     /** Leaves the queue, and wakes the next waiter if this turn was the holder. Idempotent. */
     void release() {
-      end(this);
+      synchronized (KeyTurns.this) {
+        if (isGranted() && !isReleased) {
+          timeout.noteReleased(System.nanoTime() - grantedNanos);
+        }
+        isReleased = true;
+        remove(this);
+      }
     }
   }
 }

@@ -1,14 +1,18 @@
 package io.varve.txn.interactive;
 
+import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
+import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.txn.Transaction;
 import io.varve.txn.TransactionState;
-import io.varve.txn.conflict.Conflict;
 import io.varve.txn.options.TransactionOptions;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,17 +28,18 @@ final class OpenTransaction {
       Comparator.<OpenTransaction>comparingLong(each -> each.transaction.countedHeapBytes())
           .thenComparing(each -> each.ref.id());
 
-  private final TransactionRef ref;
-  private final Transaction transaction;
-  private final Instant begunAt;
-  private final KeyTurns.@Nullable Turn turn;
-  private final AtomicBoolean busy = new AtomicBoolean();
+  final TransactionRef ref;
+  final Transaction transaction;
+  final KeyTurns.@Nullable Turn turn;
 
   /**
    * Whether the transaction began without capacity for an outcome record, and must therefore be
    * committed in the slot of a client.
    */
-  private volatile boolean needsSlot;
+  private final boolean needsSlot;
+
+  private final Instant begunAt;
+  private final AtomicBoolean busy = new AtomicBoolean();
 
   /** The numbered steps that have succeeded. Used by the thread that entered. */
   private long steps;
@@ -45,29 +50,23 @@ final class OpenTransaction {
    */
   private volatile boolean hasOutcomeInSlot;
 
+  /** Whether the last step was refused for lack of heap. */
   private volatile boolean isRefused;
-  private volatile boolean wasRolledBack;
-  private volatile @Nullable CommittedTransaction commit;
-  private volatile List<Conflict> conflicts = List.of();
+
+  /** The end that a call has brought about. It counts only if the transaction is in that state. */
+  private volatile @Nullable TransactionStatus outcome;
 
   OpenTransaction(
-      TransactionRef ref, Transaction transaction, Instant begunAt, KeyTurns.@Nullable Turn turn) {
+      TransactionRef ref,
+      Transaction transaction,
+      Instant begunAt,
+      KeyTurns.@Nullable Turn turn,
+      boolean needsSlot) {
     this.ref = ref;
     this.transaction = transaction;
     this.begunAt = begunAt;
     this.turn = turn;
-  }
-
-  KeyTurns.@Nullable Turn turn() {
-    return turn;
-  }
-
-  TransactionRef ref() {
-    return ref;
-  }
-
-  Transaction transaction() {
-    return transaction;
+    this.needsSlot = needsSlot;
   }
 
   /**
@@ -80,14 +79,6 @@ final class OpenTransaction {
 
   void leave() {
     busy.set(false);
-  }
-
-  void requireCommitInSlot() {
-    needsSlot = true;
-  }
-
-  boolean needsSlot() {
-    return needsSlot;
   }
 
   /**
@@ -106,91 +97,100 @@ final class OpenTransaction {
     return result;
   }
 
-  /** Notes whether the last step was refused for lack of heap. */
-  void noteRefused(boolean refused) {
-    isRefused = refused;
+  /**
+   * Runs a step that may need more heap. A refused transaction keeps its heap, so large ones could
+   * wait for each other until they all expire. Each is therefore rolled back if it is refused while
+   * a larger one of {@code all} waits.
+   */
+  <T extends @Nullable Object> T grow(Collection<OpenTransaction> all, Supplier<T> step) {
+    isRefused = false;
+    try {
+      return step.get();
+    } catch (RuntimeException e) {
+      transaction.countHeap();
+      isRefused =
+          e instanceof StoreException refusal && refusal.code() == ErrorCode.TOO_MANY_REQUESTS;
+      if (waitsForHeap()
+          && all.stream()
+              .anyMatch(other -> other.waitsForHeap() && BY_SIZE.compare(this, other) < 0)) {
+        var _ = rollback();
+        throw TransactionErrors.transactionDisplaced();
+      }
+      throw e;
+    }
   }
 
-  /** Whether this transaction is large and open, and its last step was refused. */
-  boolean waitsForHeap() {
+  private boolean waitsForHeap() {
     return isRefused && transaction.countedHeapBytes() >= LARGE_BYTES;
   }
 
-  boolean yieldsTo(OpenTransaction other) {
-    return other.waitsForHeap() && BY_SIZE.compare(this, other) < 0;
+  /** Rolls back. Only the thread that entered may call this. */
+  TransactionStatus rollback() {
+    var status = TransactionStatus.ended(ref.id(), TransactionState.ROLLED_BACK, List.of());
+    outcome = status;
+    transaction.rollback();
+    return status;
   }
 
-  /** Rolls back. Only the thread that entered may call this. */
-  void rollback() {
-    wasRolledBack = true;
-    transaction.rollback();
+  /** Makes the last writes, and checks all writes. Only the thread that entered may call this. */
+  void prepareCommit(FinalStep last) {
+    if (needsSlot && !last.isInSlot()) {
+      throw StoreErrors.malformed(
+          "Varve-Call-Id",
+          "This transaction was begun with numbered=true, so its commit needs this header.");
+    }
+    last.writes().accept(transaction);
+    transaction.forEachWritten(last.guard());
+    transaction.attributeTo(last.attribution());
+    hasOutcomeInSlot = last.isInSlot();
+  }
+
+  void noteOutcome(TransactionStatus status) {
+    outcome = status;
   }
 
   /**
-   * Whether a transaction in this final state may have committed, so that only the idempotency
-   * records of the store can tell.
+   * Returns the status to remember after the transaction has ended in {@code state}. Returns null
+   * if it may have committed, and the idempotency records of the store must tell.
+   *
+   * @param hasRecord whether the store has a record under the id of the transaction
    */
-  boolean mayBeCommitted(TransactionState state) {
-    return state == TransactionState.COMMITTED
-        || (state == TransactionState.ROLLED_BACK && !wasRolledBack);
-  }
-
-  void keepOutcomeInSlot(boolean isInSlot) {
-    hasOutcomeInSlot = isInSlot;
-  }
-
-  boolean hasOutcomeInSlot() {
-    return hasOutcomeInSlot;
-  }
-
-  boolean isCommitted() {
-    return commit != null;
-  }
-
-  void committed(CommittedTransaction done) {
-    commit = done;
-  }
-
-  void conflicted(List<Conflict> found) {
-    conflicts = found;
-  }
-
-  /** The status to remember after the transaction has ended in {@code state}. */
-  TransactionStatus end(TransactionState state) {
-    CommittedTransaction done = commit;
-    return done == null
-        ? TransactionStatus.ended(ref.id(), state, conflicts)
-        : TransactionStatus.committed(done);
+  @Nullable TransactionStatus toRemember(TransactionState state, BooleanSupplier hasRecord) {
+    TransactionStatus known = knownEnd(state);
+    boolean mayBeCommitted =
+        state == TransactionState.COMMITTED
+            || (state == TransactionState.ROLLED_BACK && known == null);
+    if (mayBeCommitted && (hasOutcomeInSlot ? known == null : hasRecord.getAsBoolean())) {
+      return null;
+    }
+    return known == null ? TransactionStatus.ended(ref.id(), state, List.of()) : known;
   }
 
   /** The current status; {@code COMMITTING} until the call that commits it has returned. */
   TransactionStatus status() {
     TransactionState state = transaction.state();
-    if (isOutcomeKnown(state)) {
-      return end(state);
+    TransactionStatus known = knownEnd(state);
+    if (known != null) {
+      return known;
     }
     TransactionOptions options = transaction.options();
-    return TransactionStatus.open(
-        ref.id(),
-        state == TransactionState.ACTIVE ? state : TransactionState.COMMITTING,
+    Instant expiresAt = begunAt.plus(transaction.timeout());
+    var lease =
         new TransactionStatus.Lease(
-            options.isolation(),
-            options.label(),
-            transaction.readRevision(),
-            begunAt.plus(transaction.timeout())));
+            options.isolation(), options.label(), transaction.readRevision(), expiresAt);
+    TransactionState shown = state == TransactionState.ACTIVE ? state : TransactionState.COMMITTING;
+    return new TransactionStatus(ref.id(), shown, lease, null, List.of());
   }
 
   /**
-   * Whether the transaction has ended and its outcome is known on this node. The outcome of a
+   * Returns the outcome if the transaction has ended and this node knows how. The outcome of a
    * failed commit is not known, because the commit may be in the log.
    */
-  private boolean isOutcomeKnown(TransactionState state) {
-    return switch (state) {
-      case ACTIVE, COMMITTING -> false;
-      case COMMITTED -> commit != null;
-      case CONFLICTED -> !conflicts.isEmpty();
-      case ROLLED_BACK -> wasRolledBack;
-      case EXPIRED -> true;
-    };
+  private @Nullable TransactionStatus knownEnd(TransactionState state) {
+    if (state == TransactionState.EXPIRED) {
+      return TransactionStatus.ended(ref.id(), state, List.of());
+    }
+    TransactionStatus noted = outcome;
+    return noted != null && noted.state() == state ? noted : null;
   }
 }

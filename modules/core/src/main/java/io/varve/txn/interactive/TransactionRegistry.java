@@ -8,7 +8,6 @@ import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.TransactionErrors;
 import io.varve.model.api.Durability;
-import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.model.capacity.CallerQuota;
 import io.varve.model.capacity.CallerShare;
@@ -42,7 +41,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -204,10 +202,7 @@ public final class TransactionRegistry {
     TransactionOptions identified = options.withId(id);
     Transaction transaction = beginInShare(owner, () -> transactions.begin(identified, point));
     TransactionRef ref = new TransactionRef(owner, id);
-    OpenTransaction begun = new OpenTransaction(ref, transaction, clock.instant(), turn);
-    if (needsSlot) {
-      begun.requireCommitInSlot();
-    }
+    OpenTransaction begun = new OpenTransaction(ref, transaction, clock.instant(), turn, needsSlot);
     open.put(ref, begun);
     return begun.status();
   }
@@ -248,10 +243,6 @@ public final class TransactionRegistry {
     }
   }
 
-  private Stream<OpenTransaction> openOf(String owner) {
-    return open.values().stream().filter(each -> each.ref().owner().equals(owner));
-  }
-
   /**
    * Lets {@code work} read and write in a transaction; if {@code work} throws, its writes are
    * undone. Throws {@code TRANSACTION_NOT_FOUND}, {@code TRANSACTION_BUSY}, {@code
@@ -273,40 +264,19 @@ public final class TransactionRegistry {
     return runExclusively(
         ref,
         called ->
-            grow(
-                called,
+            called.grow(
+                open.values(),
                 () -> {
                   requireHeap(ref.owner());
-                  T result = called.step(step, () -> called.transaction().atomically(work));
-                  called.transaction().countHeap();
+                  T result = called.step(step, () -> called.transaction.atomically(work));
+                  called.transaction.countHeap();
                   return result;
                 }));
   }
 
-  /**
-   * Runs a step that may need more heap. A refused transaction keeps its heap, so large ones could
-   * wait for each other until they all expire. Each is therefore rolled back if it is refused while
-   * a larger one waits.
-   */
-  private <T extends @Nullable Object> T grow(OpenTransaction called, Supplier<T> step) {
-    called.noteRefused(false);
-    try {
-      return step.get();
-    } catch (RuntimeException e) {
-      called.transaction().countHeap();
-      called.noteRefused(
-          e instanceof StoreException refusal && refusal.code() == ErrorCode.TOO_MANY_REQUESTS);
-      if (called.waitsForHeap() && open.values().stream().anyMatch(called::yieldsTo)) {
-        called.rollback();
-        throw TransactionErrors.transactionDisplaced();
-      }
-      throw e;
-    }
-  }
-
   /** Creates a savepoint and returns its number. Throws as {@link #call} does. */
   public int savepoint(TransactionRef ref, long step) {
-    return runExclusively(ref, called -> called.step(step, called.transaction()::savepoint));
+    return runStep(ref, step, Transaction::savepoint);
   }
 
   /**
@@ -315,28 +285,32 @@ public final class TransactionRegistry {
    */
   public void rollbackTo(TransactionRef ref, long step, int savepoint) {
     var _ =
-        runExclusively(
+        runStep(
             ref,
-            called ->
-                called.step(
-                    step,
-                    () -> {
-                      called.transaction().rollbackTo(savepoint);
-                      called.transaction().countHeap();
-                      return savepoint;
-                    }));
+            step,
+            transaction -> {
+              transaction.rollbackTo(savepoint);
+              transaction.countHeap();
+              return savepoint;
+            });
+  }
+
+  private <T> T runStep(TransactionRef ref, long step, Function<Transaction, T> work) {
+    return runExclusively(ref, called -> called.step(step, () -> work.apply(called.transaction)));
   }
 
   private void requireHeap(String owner) {
     long bytes = transactions.heapBytes();
     LongSupplier own =
-        () -> openOf(owner).mapToLong(each -> each.transaction().countedHeapBytes()).sum();
+        () ->
+            open.values().stream()
+                .filter(each -> each.ref.owner().equals(owner))
+                .mapToLong(each -> each.transaction.countedHeapBytes())
+                .sum();
     if (!CallerShare.allows(owner.isEmpty(), bytes, settings.maxOpenBytes(), own)) {
       throw LimitErrors.tooManyRequests(
-          "Open transactions may hold "
-              + settings.maxOpenBytes()
-              + " bytes, of which one caller gets at most 90 %. Finish a transaction, or try again"
-              + " later.",
+          "Open transactions may hold %s bytes, of which one caller gets at most 90 %%. Finish a transaction, or try again later."
+              .formatted(settings.maxOpenBytes()),
           settings.maxOpenBytes(),
           RETRY_MS);
     }
@@ -383,30 +357,22 @@ public final class TransactionRegistry {
 
   /** Moves a transaction to the ended transactions if it has ended. */
   private void noteEnd(OpenTransaction over) {
-    TransactionState state = over.transaction().state();
+    TransactionState state = over.transaction.state();
     if (state == TransactionState.ACTIVE || state == TransactionState.COMMITTING) {
       return;
     }
     try {
-      if (!over.mayBeCommitted(state) || isOnlyKnownHere(over)) {
-        ended.add(over.ref(), over.end(state));
+      TransactionStatus status =
+          over.toRemember(state, () -> store.idempotency().find(recordId(over.ref)) != null);
+      if (status != null) {
+        ended.add(over.ref, status);
       }
     } finally {
-      if (open.remove(over.ref(), over)) {
-        places.remove(over.ref().owner());
+      if (open.remove(over.ref, over)) {
+        places.remove(over.ref.owner());
       }
-      release(over.turn());
+      release(over.turn);
     }
-  }
-
-  /**
-   * Whether the outcome of a commit is certain, but is not stored in any record under the id of the
-   * transaction.
-   */
-  private boolean isOnlyKnownHere(OpenTransaction over) {
-    return over.hasOutcomeInSlot()
-        ? over.isCommitted()
-        : store.idempotency().find(recordId(over.ref())) == null;
   }
 
   /**
@@ -418,32 +384,24 @@ public final class TransactionRegistry {
     return runExclusively(
         ref,
         called ->
-            grow(
-                called,
+            called.grow(
+                open.values(),
                 () ->
                     called.step(
                         last.step(),
-                        () -> called.transaction().atomically(_ -> commit(called, last)))),
+                        () -> called.transaction.atomically(_ -> commit(called, last)))),
         () -> committed(statusOfEnded(ref)));
   }
 
   private CommittedTransaction commit(OpenTransaction called, FinalStep last) {
-    if (called.needsSlot() && !last.isInSlot()) {
-      throw StoreErrors.malformed(
-          "Varve-Call-Id",
-          "This transaction was begun with numbered=true, so its commit needs this" + " header.");
-    }
-    Transaction transaction = called.transaction();
-    last.writes().accept(transaction);
-    transaction.forEachWritten(last.guard());
-    transaction.attributeTo(last.attribution());
-    called.keepOutcomeInSlot(last.isInSlot());
+    called.prepareCommit(last);
+    Transaction transaction = called.transaction;
     boolean wrote = transaction.hasWrites();
     boolean durableWithCommit = store.durability() == Durability.SYNC_ON_COMMIT;
     Revision read = transaction.readRevision();
     CommittedTransaction ahead =
         new CommittedTransaction(
-            called.ref().id(),
+            called.ref.id(),
             read,
             wrote,
             durableWithCommit ? read : store.durable(),
@@ -453,18 +411,19 @@ public final class TransactionRegistry {
       records.addAll(last.records().apply(ahead));
     }
     if (!last.isInSlot() && transaction.options().isolation() != Isolation.READ_ONLY) {
-      IdempotencyRecord outcome = commitRecord(called.ref(), ahead, durableWithCommit);
-      records.add(IdempotencyAccount.ofRequests(called.ref().owner()).charge(outcome));
+      IdempotencyRecord outcome = commitRecord(called.ref, ahead, durableWithCommit);
+      records.add(IdempotencyAccount.ofRequests(called.ref.owner()).charge(outcome));
     }
     return switch (transaction.commit(records)) {
       case CommitResult.Committed committed -> {
         CommittedTransaction done = ahead.at(committed, durableWithCommit);
-        called.committed(done);
+        called.noteOutcome(TransactionStatus.committed(done));
         yield done;
       }
-      case CommitResult.Conflicted conflicted -> {
-        called.conflicted(conflicted.conflicts());
-        throw Conflict.error(conflicted.conflicts());
+      case CommitResult.Conflicted(var conflicts) -> {
+        called.noteOutcome(
+            TransactionStatus.ended(ahead.id(), TransactionState.CONFLICTED, conflicts));
+        throw Conflict.error(conflicts);
       }
     };
   }
@@ -481,11 +440,8 @@ public final class TransactionRegistry {
     ByteBuffer content = ByteBuffer.wrap(stored.record().content());
     if (content.remaining() != CONTENT_BYTES) {
       throw StoreErrors.corrupted(
-          "the idempotency record of a transaction has "
-              + content.remaining()
-              + " bytes, not "
-              + CONTENT_BYTES
-              + ".",
+          "the idempotency record of a transaction has %s bytes, not %s."
+              .formatted(content.remaining(), CONTENT_BYTES),
           null);
     }
     long read = content.getLong();
@@ -501,9 +457,8 @@ public final class TransactionRegistry {
   }
 
   private static CommittedTransaction committed(TransactionStatus status) {
-    CommittedTransaction commit = status.commit();
-    if (commit != null) {
-      return commit;
+    if (status.commit() != null) {
+      return status.commit();
     }
     throw status.state() == TransactionState.CONFLICTED
         ? Conflict.error(status.conflicts())
@@ -516,13 +471,7 @@ public final class TransactionRegistry {
    */
   public void rollback(TransactionRef ref) {
     TransactionStatus status =
-        runExclusively(
-            ref,
-            called -> {
-              called.rollback();
-              return TransactionStatus.ended(ref.id(), TransactionState.ROLLED_BACK, List.of());
-            },
-            () -> statusOfEnded(ref));
+        runExclusively(ref, OpenTransaction::rollback, () -> statusOfEnded(ref));
     if (status.state() != TransactionState.ROLLED_BACK) {
       throw refusal(status);
     }
@@ -544,7 +493,7 @@ public final class TransactionRegistry {
     if (found == null) {
       return statusOfEnded(ref);
     }
-    if (found.transaction().expireIfOverdue()) {
+    if (found.transaction.expireIfOverdue()) {
       noteEnd(found);
     }
     return found.status();
@@ -579,8 +528,8 @@ public final class TransactionRegistry {
   public int expireOverdue() {
     int expired = 0;
     for (OpenTransaction each : open.values()) {
-      if (each.transaction().expireIfOverdue()
-          || each.transaction().state() == TransactionState.EXPIRED) {
+      if (each.transaction.expireIfOverdue()
+          || each.transaction.state() == TransactionState.EXPIRED) {
         noteEnd(each);
         expired++;
       }

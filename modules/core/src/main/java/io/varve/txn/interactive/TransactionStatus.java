@@ -31,10 +31,6 @@ public record TransactionStatus(
   public record Lease(
       Isolation isolation, @Nullable String label, Revision snapshot, Instant expiresAt) {}
 
-  static TransactionStatus open(String id, TransactionState state, Lease lease) {
-    return new TransactionStatus(id, state, lease, null, List.of());
-  }
-
   static TransactionStatus committed(CommittedTransaction commit) {
     return new TransactionStatus(commit.id(), TransactionState.COMMITTED, null, commit, List.of());
   }

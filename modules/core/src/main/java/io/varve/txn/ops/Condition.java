@@ -2,7 +2,6 @@ package io.varve.txn.ops;
 
 import io.varve.model.Entry;
 import io.varve.model.Key;
-import io.varve.model.KeyCount;
 import io.varve.model.KeyRange;
 import io.varve.model.Revision;
 import io.varve.model.Value;
@@ -84,13 +83,7 @@ public sealed interface Condition {
   record OfCount(KeyRange range, Comparison comparison, long count) implements Condition {
     @Override
     public boolean holds(WriteView view) {
-      long found = 0;
-      KeyRange rest = range;
-      while (rest != null && found <= count) {
-        KeyCount part = view.count(rest, count + 1 - found);
-        found += part.keys();
-        rest = part.rest();
-      }
+      long found = view.countUpTo(range, count + 1).keys();
       return comparison.holds(Long.compare(found, count));
     }
   }

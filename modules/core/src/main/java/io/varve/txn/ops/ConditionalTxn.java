@@ -10,6 +10,7 @@ import io.varve.model.ScanOptions;
 import io.varve.model.ScanPage;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
+import io.varve.model.api.StoreException;
 import io.varve.mvcc.coordination.CoordinationErrors;
 import io.varve.txn.DecimalValue;
 import io.varve.txn.WriteView;
@@ -228,7 +229,8 @@ public record ConditionalTxn(
         case Operation.Delete delete -> delete(delete);
         case Operation.Scan scan -> scan(scan);
         case Operation.Add add -> add(add);
-        case Operation.Count count -> count(count.range());
+        case Operation.Count count ->
+            new OperationResult.Counted(count(count.range(), Long.MAX_VALUE).keys());
         case Operation.DeleteRange delete -> deleteRange(delete);
         case Operation.Pop pop -> pop(pop);
         case Operation.Enqueue enqueue -> new OperationResult.Enqueued(view.enqueue(enqueue.job()));
@@ -250,31 +252,15 @@ public record ConditionalTxn(
       return new OperationResult.Coordinated(found);
     }
 
-    private OperationResult count(KeyRange range) {
-      return new OperationResult.Counted(count(range, Long.MAX_VALUE).keys());
-    }
-
     /**
      * Counts up to {@code limit} keys or a few more; the remaining range is null unless there are
      * further keys.
      */
     private KeyCount count(KeyRange range, long limit) {
-      long keys = 0;
-      KeyRange rest = range;
-      while (rest != null && keys < limit) {
-        KeyCount part = view.count(rest, limit - keys);
-        keys += part.keys();
-        rest = part.rest();
-      }
-      KeyRange next = rest;
-      while (next != null) { // there may be only keys that this transaction has deleted
-        KeyCount part = view.count(next, 1);
-        if (part.keys() > 0) {
-          return new KeyCount(keys, rest);
-        }
-        next = part.rest();
-      }
-      return new KeyCount(keys, null);
+      KeyCount found = view.countUpTo(range, limit);
+      // The remaining range may have only keys that this transaction has deleted.
+      boolean hasMore = found.rest() != null && view.countUpTo(found.rest(), 1).keys() > 0;
+      return hasMore ? found : new KeyCount(found.keys(), null);
     }
 
     private OperationResult deleteRange(Operation.DeleteRange delete) {
@@ -340,23 +326,18 @@ public record ConditionalTxn(
       limits.meter().accept(entry.heapBytes());
       resultBytes += bytes;
       if (++resultEntries > limits.resultEntries()) {
-        throw LimitErrors.tooLarge(
-            ErrorCode.TRANSACTION_TOO_LARGE,
-            "The result",
-            "entries long",
-            limits.resultEntries(),
-            resultEntries);
+        throw tooLarge("entries long", limits.resultEntries(), resultEntries);
       }
+    }
+
+    private static StoreException tooLarge(String unit, long limit, long actual) {
+      return LimitErrors.tooLarge(
+          ErrorCode.TRANSACTION_TOO_LARGE, "The result", unit, limit, actual);
     }
 
     private void requireResultBytes() {
       if (resultBytes > limits.resultBytes()) {
-        throw LimitErrors.tooLarge(
-            ErrorCode.TRANSACTION_TOO_LARGE,
-            "The result",
-            "bytes large",
-            limits.resultBytes(),
-            resultBytes);
+        throw tooLarge("bytes large", limits.resultBytes(), resultBytes);
       }
     }
   }

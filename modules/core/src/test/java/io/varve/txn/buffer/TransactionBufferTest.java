@@ -24,7 +24,7 @@ final class TransactionBufferTest {
   private static final TransactionLimits LIMITS =
       new TransactionLimits(64, 64, 1_000_000, 1L << 20, 1);
 
-  private final TransactionBuffer buffer = new TransactionBuffer(LIMITS, true);
+  private final TransactionBuffer buffer = new TransactionBuffer(LIMITS, true, _ -> {});
 
   /** Against a model that copies everything before each step. */
   @ParameterizedTest
@@ -79,7 +79,7 @@ final class TransactionBufferTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
   void undoAndRollback_ofPackedWrites_restoreTheEarlierState(long seed) {
-    var large = new TransactionBuffer(TransactionLimits.DEFAULTS, true);
+    var large = new TransactionBuffer(TransactionLimits.DEFAULTS, true, _ -> {});
     Random random = new Random(seed);
     var model = new TreeMap<Key, Write>();
     List<TreeMap<Key, Write>> saved = new ArrayList<>();
@@ -119,7 +119,7 @@ final class TransactionBufferTest {
 
   @Test
   void stepOfManyNewKeys_takesAlmostNoHeapForItsUndo() {
-    var large = new TransactionBuffer(TransactionLimits.DEFAULTS, true);
+    var large = new TransactionBuffer(TransactionLimits.DEFAULTS, true, _ -> {});
     large.begin();
     for (int i = 0; i < 50_000; i++) {
       large.write(Key.of("k" + i), Value.EMPTY);
@@ -140,7 +140,7 @@ final class TransactionBufferTest {
   /** Open transactions are bounded in heap, and a range may have bounds of some thousand bytes. */
   @Test
   void heapBytes_countBoundsOfRanges() {
-    TransactionBuffer buffer = new TransactionBuffer(TransactionLimits.DEFAULTS, true);
+    TransactionBuffer buffer = new TransactionBuffer(TransactionLimits.DEFAULTS, true, _ -> {});
     KeyRange range = KeyRange.single(Key.copyOf(new byte[4_000]));
     buffer.read(range);
     assertThat(buffer.heapBytes()).isGreaterThan(8_000);

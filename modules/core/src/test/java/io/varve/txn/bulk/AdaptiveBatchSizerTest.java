@@ -44,7 +44,7 @@ final class AdaptiveBatchSizerTest {
     assertThat(batch.chunk()).isEqualTo(57_500);
     batch.written(11_500, SECOND * 115 / 100);
     assertThat(batch.chunk()).isEqualTo(66_125);
-    assertThat(batch.rsd()).isZero();
+    assertThat(batch.report(0, Revision.ZERO).rsd()).isZero();
     for (int i = 0; i < 20; i++) {
       batch.written(10_000, SECOND);
     }
@@ -58,12 +58,12 @@ final class AdaptiveBatchSizerTest {
     batch.written(10_000, SECOND); // 10 000 a second: 57 500 next
     batch.written(10_000, 2 * SECOND); // 5 000 a second: mean 7 500, deviation 2 500
 
-    assertThat(batch.windowRate()).isEqualTo(7_500, offset(1e-6));
-    assertThat(batch.standardDeviation()).isEqualTo(2_500, offset(1e-6));
-    assertThat(batch.rsd()).isEqualTo(1.0 / 3, offset(1e-9));
+    assertThat(batch.report(0, Revision.ZERO).windowRate()).isEqualTo(7_500, offset(1e-6));
+    assertThat(batch.report(0, Revision.ZERO).standardDeviation()).isEqualTo(2_500, offset(1e-6));
+    assertThat(batch.report(0, Revision.ZERO).rsd()).isEqualTo(1.0 / 3, offset(1e-9));
     assertThat(batch.chunk()).isEqualTo(40_250);
-    assertThat(batch.bestRate()).isEqualTo(10_000, offset(1e-6));
-    assertThat(batch.averageRate()).isEqualTo(7_500, offset(1e-6));
+    assertThat(batch.report(0, Revision.ZERO).bestRate()).isEqualTo(10_000, offset(1e-6));
+    assertThat(batch.report(0, Revision.ZERO).averageRate()).isEqualTo(7_500, offset(1e-6));
     for (int i = 0; i < 40; i++) {
       batch.written(10_000, (1 + i % 2) * SECOND);
     }
@@ -80,7 +80,7 @@ final class AdaptiveBatchSizerTest {
     batch.written(5, SECOND);
     batch.written(3, SECOND); // mean 4, deviation 1
 
-    assertThat(batch.rsd()).isEqualTo(0.25);
+    assertThat(batch.report(0, Revision.ZERO).rsd()).isEqualTo(0.25);
     assertThat(batch.chunk()).isEqualTo(225);
   }
 
@@ -94,9 +94,11 @@ final class AdaptiveBatchSizerTest {
     batch.written(9, SECOND);
     batch.written(9, SECOND);
 
-    assertThat(batch.rsd()).isZero();
-    assertThat(batch.averageRate()).as("over all chunks").isEqualTo(19.0 / 3, within(1e-9));
-    assertThat(batch.chunks()).isEqualTo(3);
+    assertThat(batch.report(0, Revision.ZERO).rsd()).isZero();
+    assertThat(batch.report(0, Revision.ZERO).averageRate())
+        .as("over all chunks")
+        .isEqualTo(19.0 / 3, within(1e-9));
+    assertThat(batch.report(0, Revision.ZERO).chunks()).isEqualTo(3);
   }
 
   @Test
@@ -104,7 +106,7 @@ final class AdaptiveBatchSizerTest {
     AdaptiveBatchSizer batch = new AdaptiveBatchSizer(AdaptiveBatchSettings.DEFAULTS, 0);
     batch.written(1, 0);
 
-    assertThat(batch.bestRate()).isFinite();
+    assertThat(batch.report(0, Revision.ZERO).bestRate()).isFinite();
   }
 
   @Test
@@ -204,7 +206,8 @@ final class AdaptiveBatchSizerTest {
             writes -> {
               throw TransactionErrors.unknownOutcome(null);
             },
-            new AdaptiveBatchSizer(settings(1, 1 << 20), 0),
+            settings(1, 1 << 20),
+            0,
             new TransactionLimits(10, 100, 1, 1, 1),
             () -> nanos,
             _ -> {});
@@ -224,7 +227,8 @@ final class AdaptiveBatchSizerTest {
           Revision revision = new Revision(committed.size());
           return () -> revision;
         },
-        new AdaptiveBatchSizer(settings, 0),
+        settings,
+        0,
         new TransactionLimits(10, 100, 1, 1, 1),
         () -> nanos,
         _ -> {});

@@ -50,8 +50,7 @@ final class AdaptiveBatchWriterTest {
   private boolean fails;
 
   private AdaptiveBatchWriter writer(AdaptiveBatchSettings settings) {
-    return new AdaptiveBatchWriter(
-        this::commit, new AdaptiveBatchSizer(settings, 0), LIMITS, nanoTime::get, _ -> {});
+    return new AdaptiveBatchWriter(this::commit, settings, 0, LIMITS, nanoTime::get, _ -> {});
   }
 
   private Supplier<Revision> commit(WriteMap writes) {
@@ -223,8 +222,7 @@ final class AdaptiveBatchWriterTest {
   void listener_isNotifiedOfEachChunk() {
     List<AdaptiveBatchChunk> heard = new ArrayList<>();
     AdaptiveBatchWriter writer =
-        new AdaptiveBatchWriter(
-            this::commit, new AdaptiveBatchSizer(PAIRS, 0), LIMITS, nanoTime::get, heard::add);
+        new AdaptiveBatchWriter(this::commit, PAIRS, 0, LIMITS, nanoTime::get, heard::add);
 
     writer.put(Key.of("a"), Value.of("1"));
     writer.put(Key.of("a"), Value.of("2"));
@@ -257,8 +255,7 @@ final class AdaptiveBatchWriterTest {
   void listener_chunkThatIsRefused() {
     List<AdaptiveBatchChunk> heard = new ArrayList<>();
     AdaptiveBatchWriter writer =
-        new AdaptiveBatchWriter(
-            this::commit, new AdaptiveBatchSizer(PAIRS, 0), LIMITS, nanoTime::get, heard::add);
+        new AdaptiveBatchWriter(this::commit, PAIRS, 0, LIMITS, nanoTime::get, heard::add);
     writer.put(Key.of("a"), Value.of("1"));
     fails = true;
 

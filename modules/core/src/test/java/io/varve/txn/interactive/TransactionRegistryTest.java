@@ -1055,29 +1055,29 @@ final class TransactionRegistryTest {
   void status_showsNoOutcomeUntilTheEndingCallReturns() throws Exception {
     start(Durability.SYNC_ON_COMMIT);
     OpenTransaction committed = open();
-    committed.transaction().put(Key.of("a"), Value.of("1"));
-    var _ = committed.transaction().commit();
+    committed.transaction.put(Key.of("a"), Value.of("1"));
+    var _ = committed.transaction.commit();
     assertThat(committed.status().state()).isEqualTo(TransactionState.COMMITTING);
-    committed.committed(new CommittedTransaction("id", rev(1), true, rev(1), List.of()));
+    committed.noteOutcome(TransactionStatus.committed(new CommittedTransaction("id", rev(1), true, rev(1), List.of())));
     assertThat(committed.status().state()).isEqualTo(TransactionState.COMMITTED);
 
     OpenTransaction conflicted = open();
-    conflicted.transaction().put(Key.of("a"), Value.of("1"));
+    conflicted.transaction.put(Key.of("a"), Value.of("1"));
     manager.put("a", "2");
-    CommitResult result = conflicted.transaction().commit();
+    CommitResult result = conflicted.transaction.commit();
     assertThat(conflicted.status().state()).isEqualTo(TransactionState.COMMITTING);
-    conflicted.conflicted(((CommitResult.Conflicted) result).conflicts());
+    conflicted.noteOutcome(TransactionStatus.ended("id", TransactionState.CONFLICTED, ((CommitResult.Conflicted) result).conflicts()));
     assertThat(conflicted.status().state()).isEqualTo(TransactionState.CONFLICTED);
 
     OpenTransaction givenUp = open();
-    givenUp.rollback();
+    var _ = givenUp.rollback();
     assertThat(givenUp.status().state()).isEqualTo(TransactionState.ROLLED_BACK);
 
     OpenTransaction unknown = open();
-    unknown.transaction().put(Key.of("a"), Value.of("1"));
+    unknown.transaction.put(Key.of("a"), Value.of("1"));
     manager.log.failWrites();
-    assertUnknown(failure(run(() -> unknown.transaction().commit())));
-    assertThat(unknown.transaction().state()).isEqualTo(TransactionState.ROLLED_BACK);
+    assertUnknown(failure(run(() -> unknown.transaction.commit())));
+    assertThat(unknown.transaction.state()).isEqualTo(TransactionState.ROLLED_BACK);
     assertThat(unknown.status().state())
         .as("it may be in the log")
         .isEqualTo(TransactionState.COMMITTING);
@@ -1085,7 +1085,7 @@ final class TransactionRegistryTest {
 
   private OpenTransaction open() {
     return new OpenTransaction(
-        of("id"), manager.begin(SERIALIZABLE), ControlledManager.START, null);
+        of("id"), manager.begin(SERIALIZABLE), ControlledManager.START, null, false);
   }
 
   // Owners.

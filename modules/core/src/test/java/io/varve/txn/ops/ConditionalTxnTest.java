@@ -130,6 +130,13 @@ final class ConditionalTxnTest {
     }
 
     @Override
+    public ScanPage pop(KeyRange range, ScanOptions page) {
+      ScanPage found = scan(range, page);
+      found.entries().forEach(entry -> delete(entry.key()));
+      return found;
+    }
+
+    @Override
     public void deleteRange(KeyRange range) {
       entries.keySet().removeIf(range::contains);
     }

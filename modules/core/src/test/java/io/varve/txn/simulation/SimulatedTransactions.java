@@ -362,7 +362,7 @@ final class SimulatedTransactions {
     if (!twin.hasWrites()) {
       sim.didNotCommit();
       assertThat(outcome.get())
-          .isEqualTo(new CommitResult.Committed(new Revision(twin.snapshot), false));
+          .isEqualTo(new CommitResult.Committed(new Revision(twin.snapshot), false, List.of()));
     } else {
       checkResult(twin, outcome.get(), !changes.isEmpty(), tooOld, conflicts);
     }
