@@ -72,14 +72,9 @@ public final class Options {
    * @return the modified copy
    */
   public Options withDurability(Durability changed) {
+    Objects.requireNonNull(changed);
     return new Options(
-        Objects.requireNonNull(changed),
-        retention,
-        maxStoreBytes,
-        maintenanceInterval,
-        limits,
-        timeout,
-        memory);
+        changed, retention, maxStoreBytes, maintenanceInterval, limits, timeout, memory);
   }
 
   /**
@@ -97,14 +92,9 @@ public final class Options {
    */
   public Options withRetention(int keepVersions, Duration keepAge) {
     requireBetween("keepAge", keepAge, Duration.ZERO, FOREVER);
+    var changed = RetentionPolicy.of(new Retention(keepVersions, keepAge));
     return new Options(
-        durability,
-        RetentionPolicy.of(new Retention(keepVersions, keepAge)),
-        maxStoreBytes,
-        maintenanceInterval,
-        limits,
-        timeout,
-        memory);
+        durability, changed, maxStoreBytes, maintenanceInterval, limits, timeout, memory);
   }
 
   /**

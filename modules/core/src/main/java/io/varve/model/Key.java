@@ -4,7 +4,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -83,7 +82,19 @@ public final class Key implements Comparable<Key> {
 
   /** Returns these bytes decoded as UTF-8, or null if the bytes are not valid UTF-8. */
   public @Nullable String utf8() {
-    return Utf8.decode(bytes);
+    return utf8(bytes);
+  }
+
+  static @Nullable String utf8(byte[] bytes) {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    try {
+      // Every malformed part becomes this character, but valid text may contain it too.
+      return text.indexOf('\uFFFD') < 0
+          ? text
+          : StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    } catch (CharacterCodingException _) {
+      return null;
+    }
   }
 
   /**
@@ -162,27 +173,5 @@ public final class Key implements Comparable<Key> {
       return "0x" + HexFormat.of().formatHex(bytes);
     }
     return text;
-  }
-
-  /** Strict UTF-8 decoding, shared by {@link Key} and {@link Value}. */
-  static final class Utf8 {
-    private static final char REPLACEMENT = '\uFFFD';
-
-    private Utf8() {}
-
-    static @Nullable String decode(byte[] bytes) {
-      String text = new String(bytes, StandardCharsets.UTF_8);
-      // Every malformed part becomes this character, but valid text may contain it too.
-      return text.indexOf(REPLACEMENT) < 0 ? text : decodeStrictly(bytes);
-    }
-
-    private static @Nullable String decodeStrictly(byte[] bytes) {
-      try {
-        CharBuffer text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
-        return text.toString();
-      } catch (CharacterCodingException _) {
-        return null;
-      }
-    }
   }
 }

@@ -26,11 +26,10 @@ public record KeyRanges(List<KeyRange> ranges) {
     List<KeyRange> joined = new ArrayList<>();
     for (KeyRange next : sorted) {
       KeyRange last = joined.isEmpty() ? null : joined.getLast();
-      if (last != null && reaches(last.end(), next.start())) {
-        joined.removeLast();
-        joined.add(new KeyRange(last.start(), later(last.end(), next.end())));
-      } else {
+      if (last == null || isGap(last.end(), next.start())) {
         joined.add(next);
+      } else if (last.end() != null && isBelow(last.end(), next.end())) {
+        joined.set(joined.size() - 1, new KeyRange(last.start(), next.end()));
       }
     }
     return new KeyRanges(List.copyOf(joined));
@@ -60,7 +59,7 @@ public record KeyRanges(List<KeyRange> ranges) {
   /** Whether a key of {@code asked} is in the set. */
   public boolean touch(KeyRange asked) {
     int first = firstEndingAfter(asked.start());
-    return first < ranges.size() && begins(ranges.get(first), asked);
+    return first < ranges.size() && isBelow(ranges.get(first).start(), asked.end());
   }
 
   /** Returns the index of the first range that ends above a key, or the number of ranges. */
@@ -69,19 +68,13 @@ public record KeyRanges(List<KeyRange> ranges) {
     int high = ranges.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      Key end = ranges.get(middle).end();
-      if (key == null || end == null || key.compareTo(end) < 0) {
+      if (isBelow(key, ranges.get(middle).end())) {
         high = middle;
       } else {
         low = middle + 1;
       }
     }
     return low;
-  }
-
-  /** Whether {@code range} begins before the end of {@code other}. */
-  private static boolean begins(KeyRange range, KeyRange other) {
-    return range.start() == null || other.end() == null || range.start().compareTo(other.end()) < 0;
   }
 
   /** Returns the smallest range that has all keys of the set. */
@@ -130,18 +123,11 @@ public record KeyRanges(List<KeyRange> ranges) {
         .toList();
   }
 
-  /**
-   * Whether no key lies between {@code end} and {@code start}, where {@code start} belongs to a
-   * later range in the order.
-   */
-  private static boolean reaches(@Nullable Key end, @Nullable Key start) {
-    return end == null || start == null || start.compareTo(end) <= 0;
+  private static boolean isBelow(@Nullable Key start, @Nullable Key end) {
+    return start == null || end == null || start.compareTo(end) < 0;
   }
 
-  private static @Nullable Key later(@Nullable Key one, @Nullable Key other) {
-    if (one == null || other == null) {
-      return null;
-    }
-    return one.compareTo(other) >= 0 ? one : other;
+  private static boolean isGap(@Nullable Key end, @Nullable Key nextStart) {
+    return end != null && nextStart != null && end.compareTo(nextStart) < 0;
   }
 }

@@ -42,8 +42,7 @@ public final class RevisionKey {
   public static Key of(Key prefix, long revision, int number) {
     String suffix = digits(revision) + String.format(Locale.ROOT, "-%06d", number);
     byte[] end = suffix.getBytes(StandardCharsets.US_ASCII);
-    byte[] key = new byte[prefix.length() + end.length];
-    System.arraycopy(prefix.array(), 0, key, 0, prefix.length());
+    byte[] key = Arrays.copyOf(prefix.array(), prefix.length() + end.length);
     System.arraycopy(end, 0, key, prefix.length(), end.length);
     return Key.wrap(key);
   }
@@ -52,8 +51,7 @@ public final class RevisionKey {
   public static Key at(Key pending, long revision) {
     byte[] key = pending.array().clone();
     byte[] digits = digits(revision).getBytes(StandardCharsets.US_ASCII);
-    System.arraycopy(
-        digits, 0, key, key.length - REVISION_DIGITS - 1 - NUMBER_DIGITS, digits.length);
+    System.arraycopy(digits, 0, key, key.length - SUFFIX_BYTES, digits.length);
     return Key.wrap(key);
   }
 

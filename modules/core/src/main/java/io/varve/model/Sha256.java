@@ -30,6 +30,11 @@ public final class Sha256 {
       digest.update(buffer, 0, length);
       sink.accept(ByteBuffer.wrap(buffer, 0, length));
     }
+    return of(digest);
+  }
+
+  /** Completes {@code digest}. */
+  public static String of(MessageDigest digest) {
     return HexFormat.of().formatHex(digest.digest());
   }
 

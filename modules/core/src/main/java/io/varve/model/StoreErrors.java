@@ -71,11 +71,8 @@ public final class StoreErrors {
   public static StoreException revisionInFuture(long requested, Revision current) {
     return error(
         ErrorCode.REVISION_IN_FUTURE,
-        "Revision "
-            + requested
-            + " does not exist yet; the newest is "
-            + current
-            + ". Read that revision or an older one.",
+        "Revision %s does not exist yet; the newest is %s. Read that revision or an older one."
+            .formatted(requested, current),
         context("requested", requested, "current", current.value()));
   }
 
@@ -393,11 +390,9 @@ public final class StoreErrors {
 
   /** A file of the store is damaged, and {@code alternative} is a remedy that needs no restore. */
   public static StoreException corruptedWithAlternative(String where, String alternative) {
-    return create(
+    return of(
         ErrorCode.STORAGE_CORRUPTED,
-        DAMAGED + where + RESTORE_ADVICE + ", or " + alternative + ".",
-        Map.of(),
-        null);
+        DAMAGED + where + RESTORE_ADVICE + ", or " + alternative + ".");
   }
 
   /** Returns the damage that {@link #corrupted} was given, without the advice to restore. */
@@ -441,36 +436,33 @@ public final class StoreErrors {
 
   /** The native library of RocksDB could not be unpacked into {@code directory}, or loaded. */
   public static StoreException libraryNotLoaded(String directory, Throwable cause) {
-    return create(
-        ErrorCode.STORAGE_IO,
-        "The library of RocksDB could not be loaded from " + directory + " (" + cause + ").",
-        Map.of(
-            "directory",
-            directory,
-            REMEDY,
-            "The library needs 20 MB in a directory that belongs to this user alone, on a file"
-                + " system that is not mounted with noexec. Correct that, or set -Djava.io.tmpdir"
-                + " to another directory."),
-        cause);
+    return notLoaded(
+        directory,
+        cause,
+        "The library needs 20 MB in a directory that belongs to this user alone, on a file"
+            + " system that is not mounted with noexec. Correct that, or set -Djava.io.tmpdir"
+            + " to another directory.");
   }
 
   /** The native library of RocksDB in {@code directory} of the archive could not be loaded. */
   public static StoreException installedLibraryNotLoaded(String directory, Throwable cause) {
+    return notLoaded(
+        directory,
+        cause,
+        "Install libstdc++ if it is missing. Otherwise unpack the archive of Varve again, on a"
+            + " file system that is not mounted with noexec.");
+  }
+
+  private static StoreException notLoaded(String directory, Throwable cause, String remedy) {
+    String fact =
+        "The library of RocksDB could not be loaded from %s (%s).".formatted(directory, cause);
     return create(
-        ErrorCode.STORAGE_IO,
-        "The library of RocksDB could not be loaded from " + directory + " (" + cause + ").",
-        Map.of(
-            "directory",
-            directory,
-            REMEDY,
-            "Install libstdc++ if it is missing. Otherwise unpack the archive of Varve again, on a"
-                + " file system that is not mounted with noexec."),
-        cause);
+        ErrorCode.STORAGE_IO, fact, Map.of("directory", directory, REMEDY, remedy), cause);
   }
 
   /** Varve does not include {@code file}, the native library of RocksDB for this platform. */
   public static StoreException libraryNotIncluded(String file) {
-    return create(
+    return error(
         ErrorCode.STORAGE_IO,
         "This platform needs "
             + file
@@ -481,8 +473,7 @@ public final class StoreErrors {
             "Run Varve on one of these platforms, or in its container image. Or extract "
                 + file
                 + " from Maven Central's org.rocksdb:rocksdbjni, of the version that Varve has, and"
-                + " name its directory in -Djava.library.path."),
-        null);
+                + " name its directory in -Djava.library.path."));
   }
 
   /** Any other failure of the storage engine during {@code operation}. */

@@ -25,16 +25,12 @@ public final class Value {
    * A value without bytes and content type; also stands for the values that a keys-only scan leaves
    * out.
    */
-  public static final Value EMPTY = new Value(new byte[0], null, NEVER);
+  public static final Value EMPTY = new Value(new byte[0], null, NEVER, 0);
 
   private final byte[] bytes;
   private final @Nullable String contentType;
   private final long expiresAtMs;
   private final long renewedRevision;
-
-  private Value(byte[] bytes, @Nullable String contentType, long expiresAtMs) {
-    this(bytes, contentType, expiresAtMs, 0);
-  }
 
   private Value(
       byte[] bytes, @Nullable String contentType, long expiresAtMs, long renewedRevision) {
@@ -57,7 +53,7 @@ public final class Value {
               + MAX_CONTENT_TYPE_LENGTH
               + " characters. Shorten it or leave it out.");
     }
-    return new Value(bytes, contentType, NEVER);
+    return new Value(bytes, contentType, NEVER, 0);
   }
 
   /**
@@ -75,7 +71,7 @@ public final class Value {
 
   /** Returns a value with the UTF-8 bytes of {@code text} and no content type. */
   public static Value of(String text) {
-    return new Value(text.getBytes(StandardCharsets.UTF_8), null, NEVER);
+    return new Value(text.getBytes(StandardCharsets.UTF_8), null, NEVER, 0);
   }
 
   /**
@@ -150,7 +146,7 @@ public final class Value {
 
   /** Returns these bytes decoded as UTF-8, or null if the bytes are not valid UTF-8. */
   public @Nullable String utf8() {
-    return Key.Utf8.decode(array());
+    return Key.utf8(array());
   }
 
   @Override

@@ -193,7 +193,9 @@ final class CommitterTest {
                             String before = get(view, "n");
                             int n = before == null ? 0 : Integer.parseInt(before);
                             view.put(Key.of("n"), Value.of(Integer.toString(n + 1)));
-                          }), true, List.of())));
+                          }),
+                      true,
+                      List.of())));
     }
 
     long done = 0;

@@ -53,11 +53,6 @@ public final class StoreException extends RuntimeException {
     return detail;
   }
 
-  private String message() {
-    String message = getMessage();
-    return message == null ? code.title() : message;
-  }
-
   /**
    * Returns a copy of this error whose context contains {@code outcome=unknown}. The store uses the
    * copy for a call that may have taken effect, because a client assumes that it can safely repeat
@@ -66,7 +61,8 @@ public final class StoreException extends RuntimeException {
   public StoreException withUnknownOutcome() {
     Map<String, Object> marked = new LinkedHashMap<>(context);
     marked.put("outcome", "unknown");
-    return new StoreException(code, message(), detail, marked, this);
+    String message = getMessage() == null ? code.title() : getMessage();
+    return new StoreException(code, message, detail, marked, this);
   }
 
   @Override

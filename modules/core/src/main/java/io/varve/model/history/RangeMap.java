@@ -6,7 +6,6 @@ import io.varve.model.KeyRanges;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -80,39 +79,31 @@ public record RangeMap<V>(List<Part<V>> parts) {
    */
   public RangeMap<V> update(KeyRange range, UnaryOperator<V> change) {
     // A part that ends at the lowest key would have no key.
-    KeyRange keys = Key.LOWEST.equals(range.start()) ? new KeyRange(null, range.end()) : range;
-    List<Part<V>> changed = new ArrayList<>();
-    for (Part<V> part : parts) {
-      if (!part.range.overlaps(keys) || Key.LOWEST.equals(keys.end())) {
-        append(changed, part.range.end(), part.value);
-        continue;
-      }
-      KeyRange inside = part.range.intersection(keys);
-      if (!Objects.equals(inside.start(), part.range.start())) {
-        append(changed, inside.start(), part.value);
-      }
-      append(changed, inside.end(), change.apply(part.value));
-      if (!Objects.equals(inside.end(), part.range.end())) {
-        append(changed, part.range.end(), part.value);
-      }
+    List<Part<Boolean>> isInside = new ArrayList<>();
+    if (!range.first().equals(Key.LOWEST)) {
+      append(isInside, range.start(), false);
     }
-    return new RangeMap<>(List.copyOf(changed));
+    if (!range.isEmpty() && !Key.LOWEST.equals(range.end())) {
+      append(isInside, range.end(), true);
+    }
+    if (range.end() != null) {
+      append(isInside, null, false);
+    }
+    return combine(new RangeMap<>(isInside), (now, inside) -> inside ? change.apply(now) : now);
   }
 
   /** Combines the values that two maps give each key, in linear time. Joins equal neighbors. */
-  public <T> RangeMap<T> combine(RangeMap<V> other, BiFunction<V, V, T> combiner) {
+  public <W, T> RangeMap<T> combine(RangeMap<W> other, BiFunction<V, W, T> combiner) {
     Comparator<@Nullable Key> byEnd = Comparator.nullsLast(Key::compareTo);
     List<Part<T>> combined = new ArrayList<>();
     int mine = 0;
     int theirs = 0;
     while (mine < parts.size()) {
       Part<V> one = parts.get(mine);
-      Part<V> another = other.parts.get(theirs);
+      Part<W> another = other.parts.get(theirs);
       int order = byEnd.compare(one.range.end(), another.range.end());
-      append(
-          combined,
-          (order <= 0 ? one : another).range.end(),
-          combiner.apply(one.value, another.value));
+      KeyRange shorter = order <= 0 ? one.range : another.range;
+      append(combined, shorter.end(), combiner.apply(one.value, another.value));
       mine += order <= 0 ? 1 : 0;
       theirs += order >= 0 ? 1 : 0;
     }

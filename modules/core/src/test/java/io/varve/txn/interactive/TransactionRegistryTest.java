@@ -1058,7 +1058,9 @@ final class TransactionRegistryTest {
     committed.transaction.put(Key.of("a"), Value.of("1"));
     var _ = committed.transaction.commit();
     assertThat(committed.status().state()).isEqualTo(TransactionState.COMMITTING);
-    committed.noteOutcome(TransactionStatus.committed(new CommittedTransaction("id", rev(1), true, rev(1), List.of())));
+    committed.noteOutcome(
+        TransactionStatus.committed(
+            new CommittedTransaction("id", rev(1), true, rev(1), List.of())));
     assertThat(committed.status().state()).isEqualTo(TransactionState.COMMITTED);
 
     OpenTransaction conflicted = open();
@@ -1066,7 +1068,9 @@ final class TransactionRegistryTest {
     manager.put("a", "2");
     CommitResult result = conflicted.transaction.commit();
     assertThat(conflicted.status().state()).isEqualTo(TransactionState.COMMITTING);
-    conflicted.noteOutcome(TransactionStatus.ended("id", TransactionState.CONFLICTED, ((CommitResult.Conflicted) result).conflicts()));
+    conflicted.noteOutcome(
+        TransactionStatus.ended(
+            "id", TransactionState.CONFLICTED, ((CommitResult.Conflicted) result).conflicts()));
     assertThat(conflicted.status().state()).isEqualTo(TransactionState.CONFLICTED);
 
     OpenTransaction givenUp = open();
