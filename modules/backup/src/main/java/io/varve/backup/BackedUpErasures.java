@@ -62,7 +62,7 @@ final class BackedUpErasures {
     Map<StoreId, Long> others = new LinkedHashMap<>();
     for (StoreId other : BackupLocation.storeIds(objects).toList()) {
       if (!other.equals(storeId)) {
-        long mark = new ErasedMarks(objects, other).read();
+        long mark = Mark.readErasedTo(objects, other);
         others.put(other, mark > newest ? 0 : mark); // a higher mark is of another history
       }
     }
@@ -71,8 +71,7 @@ final class BackedUpErasures {
       Long cached = known == null ? null : known.checkpoints.get(kept);
       checkpoints.put(kept, cached == null ? readErasedTo(kept) : cached);
     }
-    findings =
-        new Findings(new ErasedMarks(objects, storeId).read(), checkpoints, others, fullListings);
+    findings = new Findings(Mark.readErasedTo(objects, storeId), checkpoints, others, fullListings);
   }
 
   private long readErasedTo(BackupCheckpoint checkpoint) {
@@ -101,12 +100,11 @@ final class BackedUpErasures {
     if (known.own < erasure.revision()) {
       obstacles.add(failure == null ? kept(end(known, erasure, now), now) : failing(failure));
     }
-    known.others.forEach(
-        (other, erasedTo) -> {
-          if (erasedTo < erasure.revision()) {
-            obstacles.add(ofOtherStore(other));
-          }
-        });
+    for (var other : known.others.entrySet()) {
+      if (other.getValue() < erasure.revision()) {
+        obstacles.add(ofOtherStore(other.getKey()));
+      }
+    }
     return List.copyOf(obstacles);
   }
 
@@ -126,21 +124,15 @@ final class BackedUpErasures {
 
   /** The obstacle of a backup that was not read since the store has had an erasure. */
   static Obstacle unread() {
-    return new Obstacle(
-        Obstacle.Kind.BACKUP,
-        null,
-        "The continuous backup may have the data, and is being checked.");
+    return obstacle(null, "The continuous backup may have the data, and is being checked.");
   }
 
   private Obstacle kept(Instant end, Instant now) {
     if (!end.isAfter(now)) {
-      return new Obstacle(
-          Obstacle.Kind.BACKUP,
-          null,
-          "The continuous backup is replacing the objects that may have the data.");
+      return obstacle(
+          null, "The continuous backup is replacing the objects that may have the data.");
     }
-    return new Obstacle(
-        Obstacle.Kind.BACKUP,
+    return obstacle(
         storeId.text(),
         ("The continuous backup at %s keeps the data until about %s. To remove the data now,"
                 + " restart the server (in a cluster, each node) with varve.backup.keep-age=0s,"
@@ -150,18 +142,20 @@ final class BackedUpErasures {
   }
 
   private Obstacle failing(String failure) {
-    return new Obstacle(
-        Obstacle.Kind.BACKUP,
+    return obstacle(
         storeId.text(),
         "The continuous backup may keep the data for as long as it fails. " + failure);
   }
 
   private Obstacle ofOtherStore(StoreId other) {
-    return new Obstacle(
-        Obstacle.Kind.BACKUP,
+    return obstacle(
         other.text(),
         ("The backup of the earlier store %s may have the data, and never expires. When you no"
                 + " longer need that backup, delete %s.")
             .formatted(other, settings.location().ofStore(other)));
+  }
+
+  private static Obstacle obstacle(@Nullable String storeId, String detail) {
+    return new Obstacle(Obstacle.Kind.BACKUP, storeId, detail);
   }
 }

@@ -17,32 +17,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The content of a backup for one store, as derived from the names of the backup's objects.
  * Immutable.
+ *
+ * @param checkpoints the complete checkpoints, the oldest first
+ * @param chains the chains that {@code log} forms
  */
-public final class BackupCatalog {
-  /**
-   * The directory with an empty object for each part of the log that was trimmed before its upload.
-   */
-  static final String GAPS = "gaps";
-
-  /** The directory with an empty object for each range of revisions that the store has lost. */
-  static final String LOSSES = "lost";
-
-  /**
-   * The directory with an empty object for each period whose commits were timestamped by a wrong
-   * clock.
-   */
-  static final String CLOCK_ERRORS = "clock-errors";
+public record BackupCatalog(
+    StoreId storeId, List<BackupCheckpoint> checkpoints, List<LogObject> log, List<Chain> chains) {
 
   /** The directory with an empty object for the store's newest erasure. */
   static final String ERASURES = "erasures";
 
   /** The directory with an empty object for each source that a start has restored. */
   static final String RESTORED = "restored";
-
-  private final StoreId storeId;
-  private final List<BackupCheckpoint> checkpoints;
-  private final List<LogObject> log;
-  private final List<Chain> chains;
 
   /** A period in which every moment can be restored. Both bounds are included. */
   public record Range(long fromRevision, Instant fromTime, long toRevision, Instant toTime) {
@@ -82,9 +68,10 @@ public final class BackupCatalog {
 
   /** Creates a catalog. Both lists must be sorted by name. */
   BackupCatalog(StoreId storeId, List<BackupCheckpoint> checkpoints, List<LogObject> log) {
-    this.storeId = storeId;
-    this.checkpoints = List.copyOf(checkpoints);
-    this.log = List.copyOf(log);
+    this(storeId, List.copyOf(checkpoints), List.copyOf(log), chainsOf(log));
+  }
+
+  private static List<Chain> chainsOf(List<LogObject> log) {
     List<Chain> found = new ArrayList<>();
     for (LogObject object : log) {
       if (found.isEmpty() || object.previous() > found.getLast().last) {
@@ -96,7 +83,7 @@ public final class BackupCatalog {
                 chain.previous, Math.max(chain.last, object.last()), chain.upToMsWith(object)));
       }
     }
-    this.chains = List.copyOf(found);
+    return List.copyOf(found);
   }
 
   static BackupCatalog read(ObjectStore objects, StoreId storeId) {
@@ -154,13 +141,8 @@ public final class BackupCatalog {
         storeId, checkpoints, log.stream().filter(object -> !object.equals(deleted)).toList());
   }
 
-  public StoreId storeId() {
-    return storeId;
-  }
-
-  /** The complete checkpoints, the oldest first. */
-  public List<BackupCheckpoint> checkpoints() {
-    return checkpoints;
+  @Nullable BackupCheckpoint newest() {
+    return checkpoints.isEmpty() ? null : checkpoints.getLast();
   }
 
   /** The checkpoints that a restore to {@code since} or later needs, the oldest first. */
@@ -171,14 +153,6 @@ public final class BackupCatalog {
 
   boolean isEmpty() {
     return checkpoints.isEmpty() && log.isEmpty();
-  }
-
-  List<LogObject> log() {
-    return log;
-  }
-
-  List<Chain> chains() {
-    return chains;
   }
 
   /**
@@ -202,11 +176,6 @@ public final class BackupCatalog {
         checkpoints.isEmpty() ? 0 : checkpoints.getLast().revision());
   }
 
-  /** The chain that continues a checkpoint, or null. */
-  @Nullable Chain chainOf(BackupCheckpoint checkpoint) {
-    return chains.stream().filter(chain -> chain.continues(checkpoint)).findFirst().orElse(null);
-  }
-
   /**
    * Returns the periods that can be restored, oldest first. The list is empty until the first
    * checkpoint is complete.
@@ -215,7 +184,8 @@ public final class BackupCatalog {
     List<Range> ranges = new ArrayList<>();
     for (BackupCheckpoint first : checkpoints) {
       if (ranges.isEmpty() || first.revision() > ranges.getLast().toRevision) {
-        Chain chain = chainOf(first);
+        Chain chain =
+            chains.stream().filter(each -> each.continues(first)).findFirst().orElse(null);
         long upToMs = Math.max(first.createdAt().toEpochMilli(), chain == null ? 0 : chain.upToMs);
         ranges.add(
             new Range(
@@ -230,7 +200,8 @@ public final class BackupCatalog {
 
   /** Reads the losses that the writer has recorded, the oldest first. */
   List<LostRevisionTable.Loss> readLosses(ObjectStore objects) {
-    return ObjectNames.parse(objects.list(storeId, LOSSES).keySet(), 4)
+    return Mark.LOSS
+        .read(objects, storeId)
         .filter(name -> name[0] < name[1] && name[1] <= Revision.MAX_VALUE)
         .map(
             name ->
@@ -243,7 +214,8 @@ public final class BackupCatalog {
 
   /** Reads the periods of wrong commit times that the writer has recorded. */
   List<ClockError> readClockErrors(ObjectStore objects) {
-    return ObjectNames.parse(objects.list(storeId, CLOCK_ERRORS).keySet(), 2)
+    return Mark.CLOCK_ERROR
+        .read(objects, storeId)
         .map(name -> new ClockError(name[0], name[1]))
         .toList();
   }
@@ -270,9 +242,7 @@ public final class BackupCatalog {
   /** Returns the breaks in the log after {@code revision} that no writer has recorded as gaps. */
   List<Break> readBreaksAfter(long revision, ObjectStore objects) {
     Set<Long> resumed =
-        ObjectNames.parse(objects.list(storeId, GAPS).keySet(), 2)
-            .map(gap -> gap[1])
-            .collect(Collectors.toSet());
+        Mark.GAP.read(objects, storeId).map(gap -> gap[1]).collect(Collectors.toSet());
     List<Break> breaks = new ArrayList<>();
     long last = revision;
     for (Chain chain : chains) {

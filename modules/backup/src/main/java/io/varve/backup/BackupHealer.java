@@ -29,7 +29,7 @@ final class BackupHealer {
 
   private static final Duration FULL_PASS_INTERVAL = Duration.ofDays(7);
 
-  private final EncryptedObjectStore objects;
+  private final BackupObjects objects;
   private final StoreId storeId;
   private final LogUploader uploader;
 
@@ -49,7 +49,7 @@ final class BackupHealer {
 
   private Instant fullPassAt = Instant.EPOCH;
 
-  BackupHealer(EncryptedObjectStore objects, StoreId storeId, LogUploader uploader) {
+  BackupHealer(BackupObjects objects, StoreId storeId, LogUploader uploader) {
     this.objects = objects;
     this.storeId = storeId;
     this.uploader = uploader;

@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -49,11 +50,7 @@ public final class BackupLocation {
    */
   public record Listing(List<BackupCatalog> stores, List<String> problems) {}
 
-  BackupLocation(String url, @Nullable StoreId storeId, Connector connections) {
-    this(url, storeId, connections, BackupEncryption.NONE);
-  }
-
-  private BackupLocation(
+  BackupLocation(
       String url, @Nullable StoreId storeId, Connector connections, BackupEncryption encryption) {
     this.encryption = encryption;
     this.url = url;
@@ -84,7 +81,8 @@ public final class BackupLocation {
     StoreId storeId = hasStoreId ? new StoreId(whole.substring(slash + 1)) : null;
     if (base.matches("file:(//)?/[^/].*|file:[^/].*")) {
       Path root = Path.of(base.replaceFirst("^file:(//)?", "")).normalize();
-      return new BackupLocation("file:" + root, storeId, _ -> new DirectoryObjectStore(root));
+      return new BackupLocation(
+          "file:" + root, storeId, _ -> new DirectoryObjectStore(root), BackupEncryption.NONE);
     }
     Matcher s3 = S3_URL.matcher(base);
     if (!s3.matches()) {
@@ -96,8 +94,8 @@ public final class BackupLocation {
     String path = Objects.requireNonNullElse(s3.group(2), "");
     URI server = endpoint == null || endpoint.isBlank() ? null : server(endpoint.strip());
     String named = region == null || region.isBlank() ? null : region.strip();
-    return new BackupLocation(
-        base, storeId, isPatient -> new S3ObjectStore(bucket, path, server, named, isPatient));
+    Connector connections = isPatient -> new S3ObjectStore(bucket, path, server, named, isPatient);
+    return new BackupLocation(base, storeId, connections, BackupEncryption.NONE);
   }
 
   private static URI server(String endpoint) {
@@ -128,22 +126,21 @@ public final class BackupLocation {
     return storeId != null;
   }
 
-  EncryptedObjectStore connect() {
-    return new EncryptedObjectStore(connections.connect(false), encryption);
+  BackupObjects connect() {
+    return new BackupObjects(connections.connect(false), encryption, null);
   }
 
-  /** Connects as a server's own backup does; see {@link MountCheckingObjectStore}. */
-  EncryptedObjectStore connectCheckingMount(Path knownDirectoriesFile, InstantSource clock) {
-    ObjectStore objects = connections.connect(false);
-    if (url.startsWith("file:")) {
-      Path root = Path.of(url.substring("file:".length()));
-      objects = new MountCheckingObjectStore(objects, root, knownDirectoriesFile, clock);
-    }
-    return new EncryptedObjectStore(objects, encryption);
+  /** Connects as a server's own backup does; see {@link MountCheck}. */
+  BackupObjects connectCheckingMount(Path knownDirectoriesFile, InstantSource clock) {
+    MountCheck mount =
+        url.startsWith("file:")
+            ? new MountCheck(Path.of(url.substring("file:".length())), knownDirectoriesFile, clock)
+            : null;
+    return new BackupObjects(connections.connect(false), encryption, mount);
   }
 
   ObjectStore connectPatiently() {
-    return new EncryptedObjectStore(connections.connect(true), encryption);
+    return new BackupObjects(connections.connect(true), encryption, null);
   }
 
   /**
@@ -162,11 +159,8 @@ public final class BackupLocation {
   public Listing inspect() {
     List<BackupCatalog> stores = list();
     try (ObjectStore objects = connect()) {
-      return new Listing(
-          stores,
-          relevant(stores).stream()
-              .flatMap(store -> store.readProblems(objects).stream())
-              .toList());
+      var problems = relevant(stores).stream().flatMap(one -> one.readProblems(objects).stream());
+      return new Listing(stores, problems.toList());
     }
   }
 
@@ -194,8 +188,8 @@ public final class BackupLocation {
       return storeIds(objects)
           .filter(
               store ->
-                  objects.list(store, BackupCatalog.RESTORED).keySet().stream()
-                      .anyMatch(marks::contains))
+                  !Collections.disjoint(
+                      objects.list(store, BackupCatalog.RESTORED).keySet(), marks))
           .filter(store -> !BackupCheckpoint.listComplete(objects, store).isEmpty())
           .toList();
     }

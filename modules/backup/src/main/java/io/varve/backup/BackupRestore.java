@@ -28,8 +28,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
+import org.apache.commons.io.file.PathUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +49,12 @@ record BackupRestore(
 
   /** How far the clock that timestamped a commit may legitimately be ahead of the local clock. */
   private static final long MAX_CLOCK_SKEW_MS = 10_000;
+
+  /** The bytes that are replayed between two checks of the free space. */
+  private static final long STEP_BYTES = 16 << 20;
+
+  /** How many steps' worth of bytes a flush and a compaction may write before the next check. */
+  private static final int STEPS_AHEAD = 4;
 
   /** A checkpoint whose files are in the copy. */
   private record Base(BackupCheckpoint checkpoint, BackupManifest manifest) {}
@@ -84,12 +91,18 @@ record BackupRestore(
       try (StorageService copy = engine.open(database)) {
         lineageId = new StoreMeta(copy).lineageId();
         losses.stream()
-            .filter(loss -> isBetween(loss, base.checkpoint, revision))
+            .filter(loss -> loss.range().above().value() >= base.checkpoint.revision())
+            .filter(loss -> loss.range().above().value() < revision)
             .forEach(new LostRevisionTable(copy, clock)::copy);
         clockErrors.forEach(new ClockErrorTable(copy)::add);
       }
       if (target instanceof RestoreTarget.Newest && revision < catalog.lastRevision()) {
-        warnOfOlderState(catalog, objects, revision, warnings);
+        warnings.addFirst(
+            "This is not the newest state: the store had reached revision %s, but its backup can restore only revision %s."
+                .formatted(catalog.lastRevision(), revision));
+        for (BackupCatalog.Break missing : catalog.readBreaksAfter(revision, objects)) {
+          warnings.add(missing.describe(catalog.storeId()));
+        }
       }
       // Clients may also have seen the revisions of a store that was restored from the same one.
       long ceiling =
@@ -103,6 +116,8 @@ record BackupRestore(
           completeUpTo(range, revision),
           warnings,
           laterErasures(objects, all, lineageId, revision));
+    } catch (IOException e) {
+      throw cannotWrite(e);
     }
   }
 
@@ -114,26 +129,13 @@ record BackupRestore(
       ObjectStore objects, List<BackupCatalog> all, StoreId lineageId, long revision) {
     List<LaterErasure> found = new ArrayList<>();
     for (BackupCatalog store : all.reversed()) {
-      RestoreSource newest =
-          location
-              .ofStore(store.storeId())
-              .at(new RestoreTarget.Newest(), keepFreeBytes, engine, clock);
+      BackupLocation ofStore = location.ofStore(store.storeId());
+      var newest = ofStore.at(new RestoreTarget.Newest(), keepFreeBytes, engine, clock);
       store
           .readLastErasureAfter(revision, lineageId, objects)
           .ifPresent(last -> found.add(new LaterErasure(last, newest)));
     }
     return found;
-  }
-
-  private static void warnOfOlderState(
-      BackupCatalog catalog, ObjectStore objects, long revision, List<String> warnings) {
-    warnings.addFirst(
-        ("This is not the newest state: the store had reached revision %s, but its backup can"
-                + " restore only revision %s.")
-            .formatted(catalog.lastRevision(), revision));
-    catalog
-        .readBreaksAfter(revision, objects)
-        .forEach(missing -> warnings.add(missing.describe(catalog.storeId())));
   }
 
   private BackupCatalog.Range rangeOf(BackupCatalog catalog, List<BackupCatalog> all) {
@@ -175,7 +177,8 @@ record BackupRestore(
       BackupCatalog catalog,
       BackupCatalog.Range range,
       Path database,
-      List<String> damage) {
+      List<String> damage)
+      throws IOException {
     for (BackupCheckpoint checkpoint : catalog.checkpoints().reversed()) {
       if (checkpoint.revision() > range.toRevision()
           || !target.includes(checkpoint.revision(), checkpoint.createdAt().toEpochMilli())) {
@@ -196,20 +199,10 @@ record BackupRestore(
         damage.add(
             "Checkpoint %s cannot be used. %s"
                 .formatted(checkpoint.id(), BackupErrors.damageOf(e)));
-        deleteFiles(database);
+        PathUtils.cleanDirectory(database);
       }
     }
     throw BackupErrors.damaged(damage);
-  }
-
-  private static void deleteFiles(Path database) {
-    try (Stream<Path> files = Files.list(database)) {
-      for (Path file : files.toList()) {
-        Files.delete(file);
-      }
-    } catch (IOException e) {
-      throw cannotWrite(e);
-    }
   }
 
   private Instant completeUpTo(BackupCatalog.Range range, long revision) {
@@ -225,13 +218,9 @@ record BackupRestore(
       ObjectStore objects, StoreId storeId, BackupManifest manifest, Path database) {
     Formats.require(manifest.formatVersion());
     RestoreSource.requireSpace(database, manifest.totalBytes() + keepFreeBytes);
-    var _ =
-        manifest.files().stream()
-            .gather(
-                Gatherers.mapConcurrent(
-                    DOWNLOADS,
-                    file -> downloadOrRebuild(objects, storeId, manifest, file, database)))
-            .toList();
+    Function<BackupManifest.File, Path> download =
+        file -> downloadOrRebuild(objects, storeId, manifest, file, database.resolve(file.name()));
+    var _ = manifest.files().stream().gather(Gatherers.mapConcurrent(DOWNLOADS, download)).toList();
   }
 
   /**
@@ -245,13 +234,14 @@ record BackupRestore(
       StoreId storeId,
       BackupManifest manifest,
       BackupManifest.File file,
-      Path database) {
+      Path path) {
     try {
-      return download(objects, storeId, file, database);
-    } catch (StoreException e) {
-      String damage = BackupErrors.damageOf(e);
-      Path path = database.resolve(file.name());
-      try {
+      try (var channel =
+          FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        file.read(objects, storeId, () -> writerFromStart(channel));
+        channel.force(true); // now, so that the store is closed only briefly for the swap
+      } catch (StoreException e) {
+        String damage = BackupErrors.damageOf(e);
         if (file.name().startsWith("OPTIONS-")) {
           Files.delete(path); // RocksDB writes it at each start
         } else {
@@ -263,21 +253,8 @@ record BackupRestore(
               StandardOpenOption.WRITE,
               StandardOpenOption.SYNC);
         }
-      } catch (IOException failed) {
-        throw cannotWrite(failed);
+        log.warn("{} The restore does not need this object", damage);
       }
-      log.warn("{} The restore does not need this object", damage);
-      return path;
-    }
-  }
-
-  private static Path download(
-      ObjectStore objects, StoreId storeId, BackupManifest.File file, Path database) {
-    Path path = database.resolve(file.name());
-    try (FileChannel channel =
-        FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      file.read(objects, storeId, () -> writerFromStart(channel));
-      channel.force(true); // now, so that the store is closed only briefly for the swap
       return path;
     } catch (IOException e) {
       throw cannotWrite(e);
@@ -302,48 +279,25 @@ record BackupRestore(
         "write the restored copy; check its disk and the free space", e.toString(), e);
   }
 
-  private LogReader.Result replay(LogReader reader, BackupCheckpoint checkpoint, Path database) {
-    Path scratch = database.resolve("replay");
-    try {
-      Files.createDirectory(scratch);
-      LogReader.Result result;
-      try (LogImport copy = new LogImport(engine.open(database), scratch, clock)) {
-        SpaceCheck space = new SpaceCheck(database);
-        result = reader.replay(checkpoint, target, space.andThen(copy::apply));
-        copy.removeErasedVersions();
-      }
-      DurableFiles.deleteTree(scratch, _ -> {});
-      return result;
-    } catch (IOException e) {
-      throw cannotWrite(e);
+  /** Ends the replay before it fills the disk, on which the store may still be running. */
+  private LogReader.Result replay(LogReader reader, BackupCheckpoint checkpoint, Path database)
+      throws IOException {
+    Path scratch = Files.createDirectory(database.resolve("replay"));
+    var uncheckedBytes = new AtomicLong();
+    Consumer<LogRecord> spaceCheck =
+        logged -> {
+          if (uncheckedBytes.addAndGet(BatchCodec.recordBytes(logged)) >= STEP_BYTES) {
+            long neededBytes = STEPS_AHEAD * uncheckedBytes.getAndSet(0);
+            RestoreSource.requireSpace(database, neededBytes + keepFreeBytes);
+          }
+        };
+    LogReader.Result result;
+    try (LogImport copy = new LogImport(engine.open(database), scratch, clock)) {
+      result = reader.replay(checkpoint, target, spaceCheck.andThen(copy::apply));
+      copy.removeErasedVersions();
     }
-  }
-
-  /** Ends a replay before it fills the disk, on which the store may still be running. */
-  private final class SpaceCheck implements Consumer<LogRecord> {
-    private static final long STEP_BYTES = 16 << 20;
-
-    /**
-     * The number of steps' worth of bytes that a flush and a compaction may write before the next
-     * check.
-     */
-    private static final int STEPS_AHEAD = 4;
-
-    private final Path database;
-    private long uncheckedBytes;
-
-    SpaceCheck(Path database) {
-      this.database = database;
-    }
-
-    @Override
-    public void accept(LogRecord logged) {
-      uncheckedBytes += BatchCodec.recordBytes(logged);
-      if (uncheckedBytes >= STEP_BYTES) {
-        RestoreSource.requireSpace(database, STEPS_AHEAD * uncheckedBytes + keepFreeBytes);
-        uncheckedBytes = 0;
-      }
-    }
+    DurableFiles.deleteTree(scratch, _ -> {});
+    return result;
   }
 
   /**
@@ -396,11 +350,5 @@ record BackupRestore(
     if (target instanceof RestoreTarget.AtRevision at && at.revision() != revision) {
       throw BackupErrors.skipped(target, revision);
     }
-  }
-
-  private static boolean isBetween(
-      LostRevisionTable.Loss loss, BackupCheckpoint checkpoint, long revision) {
-    long above = loss.range().above().value();
-    return checkpoint.revision() <= above && above < revision;
   }
 }

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -42,7 +41,7 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
     long erasedTo = Long.MAX_VALUE;
     for (BackupCheckpoint kept : all.subList(first, all.size())) {
       BackupManifest manifest = BackupManifest.readEither(objects, storeId, kept);
-      keepFiles(manifest, unused);
+      manifest.files().forEach(file -> unused.remove(file.sha256()));
       erasedTo = Math.min(erasedTo, manifest.erasedTo());
     }
     List<String> obsolete = abandoned(uploads, now, erasedTo, unused);
@@ -93,7 +92,7 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
       if (manifest == null || manifest.erasedTo() < erasedTo) {
         paths.add(upload.path(storeId, BackupCheckpoint.UPLOADING));
       } else {
-        keepFiles(manifest, unused);
+        manifest.files().forEach(file -> unused.remove(file.sha256()));
       }
     }
     return paths;
@@ -105,8 +104,7 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
    */
   private boolean finishErasures(
       long erasedTo, BackupCheckpoint oldest, BackupCatalog catalog, BooleanSupplier mayDelete) {
-    var marks = new ErasedMarks(objects, storeId);
-    if (erasedTo == 0 || erasedTo <= marks.read()) {
+    if (erasedTo == 0 || erasedTo <= Mark.readErasedTo(objects, storeId)) {
       return true;
     }
     // In an idle store, no later checkpoint would ever make these objects obsolete.
@@ -118,23 +116,16 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
         && catalog.log().stream().noneMatch(object -> object.previous() == oldest.revision())) {
       return false; // the log must continue the checkpoint, which the next round ensures
     }
-    objects
-        .list(DirectoryObjectStore.UNFINISHED, "")
-        .forEach(
-            (name, leftByCrash) -> {
-              if (leftByCrash.modified().isBefore(oldest.createdAt())) {
-                rest.add(DirectoryObjectStore.UNFINISHED + "/" + name);
-              }
-            });
+    for (var leftByCrash : objects.list(DirectoryObjectStore.UNFINISHED, "").entrySet()) {
+      if (leftByCrash.getValue().modified().isBefore(oldest.createdAt())) {
+        rest.add(DirectoryObjectStore.UNFINISHED + "/" + leftByCrash.getKey());
+      }
+    }
     if (!delete(rest, mayDelete) || !mayDelete.getAsBoolean()) {
       return false;
     }
-    marks.write(erasedTo);
+    Mark.writeErasedTo(objects, storeId, erasedTo);
     return true;
-  }
-
-  private static void keepFiles(BackupManifest manifest, Set<String> unused) {
-    manifest.files().forEach(file -> unused.remove(file.sha256()));
   }
 
   /** The marks of all erasures but the newest, which a restore of an earlier store may need. */
@@ -153,14 +144,11 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
     catalog.log().stream()
         .filter(object -> object.last() < revision)
         .forEach(object -> paths.add(object.path(storeId)));
-    Map.of(BackupCatalog.GAPS, 2, BackupCatalog.LOSSES, 4)
-        .forEach(
-            (directory, numbers) ->
-                ObjectNames.parse(objects.list(storeId, directory).keySet(), numbers)
-                    .filter(name -> name[1] < revision)
-                    .forEach(
-                        name ->
-                            paths.add(storeId + "/" + directory + "/" + ObjectNames.format(name))));
+    for (Mark kind : List.of(Mark.GAP, Mark.LOSS)) {
+      kind.read(objects, storeId)
+          .filter(name -> name[1] < revision)
+          .forEach(name -> paths.add(kind.path(storeId, name)));
+    }
     return paths;
   }
 }

@@ -44,10 +44,10 @@ final class BackupVerifier {
 
   /** Whether the newest checkpoint and the log after it are intact. */
   boolean restoresNewest(BackupCatalog catalog) {
-    if (catalog.checkpoints().isEmpty()) {
+    BackupCheckpoint newest = catalog.newest();
+    if (newest == null) {
       return false;
     }
-    BackupCheckpoint newest = catalog.checkpoints().getLast();
     checkFiles(catalog.storeId(), newest, true);
     return checkLog(catalog, newest) >= catalog.lastRevision() && problems.isEmpty();
   }

@@ -4,6 +4,7 @@ import io.varve.checkpoint.CheckpointEngine;
 import io.varve.model.Sha256;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
+import io.varve.model.Waits;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
 import io.varve.model.io.DurableFiles;
@@ -42,7 +43,7 @@ import org.slf4j.LoggerFactory;
 final class CheckpointUploader {
   private static final Logger log = LoggerFactory.getLogger(CheckpointUploader.class);
 
-  private final EncryptedObjectStore objects;
+  private final BackupObjects objects;
   private final CheckpointEngine engine;
   private final Path directory;
   private final BackupCounters counters;
@@ -68,14 +69,8 @@ final class CheckpointUploader {
    */
   private record FileIdentity(String name, @Nullable Object key, long bytes, FileTime modified) {}
 
-  /** A callback that runs after the last file is uploaded and before the manifest is written. */
-  interface Completion {
-    /** Returns whether the manifest may be written. */
-    boolean prepare() throws InterruptedException;
-  }
-
   CheckpointUploader(
-      EncryptedObjectStore objects,
+      BackupObjects objects,
       CheckpointEngine engine,
       Path directory,
       BackupCounters counters,
@@ -93,8 +88,11 @@ final class CheckpointUploader {
    *
    * @param damaged the hashes of files that are to be replaced; the hashes of the replaced files
    *     are removed from this set
+   * @param mayComplete runs after the last file is uploaded, and tells whether the manifest may be
+   *     written
    */
-  @Nullable BackupCheckpoint upload(MvccStore store, Set<String> damaged, Completion completion)
+  @Nullable BackupCheckpoint upload(
+      MvccStore store, Set<String> damaged, Waits.Interruptible<Boolean> mayComplete)
       throws InterruptedException {
     deleteDirectory();
     isDropped = false;
@@ -103,9 +101,10 @@ final class CheckpointUploader {
     try {
       Path database = Files.createDirectories(directory).resolve("db");
       long erasedTo = store.eraser().erasedTo(); // first, because a later copy is clean too
-      var marks = new ErasedMarks(objects, store.storeId());
-      if (erasedTo < store.eraser().newest() && erasedTo < marks.read()) {
-        marks.write(erasedTo); // the previous leader had finished an erasure, but this node has not
+      StoreId storeId = store.storeId();
+      if (erasedTo < store.eraser().newest() && erasedTo < Mark.readErasedTo(objects, storeId)) {
+        // The previous leader had finished an erasure, but this node has not.
+        Mark.writeErasedTo(objects, storeId, erasedTo);
       }
       CheckpointDescriptor created = store.checkpoint(database);
       Instant createdAt =
@@ -119,7 +118,26 @@ final class CheckpointUploader {
               hash(database),
               true,
               erasedTo);
-      return upload(store, manifest, createdAt, database, damaged, completion);
+
+      BackupCheckpoint checkpoint = manifest.describe(createdAt);
+      var content = ObjectStore.Content.of(manifest.encode());
+      // First, so that retention on another node leaves the files alone.
+      objects.create(checkpoint.path(storeId, BackupCheckpoint.UPLOADING), content);
+      long bytes = uploadMissing(storeId, manifest, database, damaged);
+      if (!mayComplete.run()) {
+        return null;
+      }
+      // Again, because a deletion may have been under way.
+      bytes += uploadMissing(storeId, manifest, database, damaged);
+      objects.create(checkpoint.path(storeId, BackupCheckpoint.COMPLETE), content);
+      objects.create(checkpoint.path(storeId, BackupCheckpoint.COPIES), content);
+      log.info(
+          "Backed up checkpoint {} of store {}: uploaded {} of its {} bytes",
+          checkpoint.id(),
+          storeId,
+          bytes,
+          checkpoint.bytes());
+      return checkpoint;
     } catch (IOException e) {
       throw isDropped
           ? dropped()
@@ -134,36 +152,6 @@ final class CheckpointUploader {
       pacer = null;
       deleteDirectory();
     }
-  }
-
-  private @Nullable BackupCheckpoint upload(
-      MvccStore store,
-      BackupManifest manifest,
-      Instant createdAt,
-      Path database,
-      Set<String> damaged,
-      Completion completion)
-      throws InterruptedException {
-    StoreId storeId = store.storeId();
-    BackupCheckpoint checkpoint = manifest.describe(createdAt);
-    var content = ObjectStore.Content.of(manifest.encode());
-    // First, so that retention on another node leaves the files alone.
-    objects.create(checkpoint.path(storeId, BackupCheckpoint.UPLOADING), content);
-    long bytes = uploadMissing(storeId, manifest, database, damaged);
-    if (!completion.prepare()) {
-      return null;
-    }
-    bytes +=
-        uploadMissing(storeId, manifest, database, damaged); // a deletion may have been under way
-    objects.create(checkpoint.path(storeId, BackupCheckpoint.COMPLETE), content);
-    objects.create(checkpoint.path(storeId, BackupCheckpoint.COPIES), content);
-    log.info(
-        "Backed up checkpoint {} of store {}: uploaded {} of its {} bytes",
-        checkpoint.id(),
-        storeId,
-        bytes,
-        checkpoint.bytes());
-    return checkpoint;
   }
 
   private List<BackupManifest.File> hash(Path database) throws IOException {

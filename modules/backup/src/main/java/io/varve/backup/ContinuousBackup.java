@@ -16,9 +16,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import org.apache.commons.lang3.ObjectUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +51,7 @@ public final class ContinuousBackup implements AutoCloseable {
   private final BackupPin pin;
   private final InstantSource clock;
   private final Instant begunAt;
-  private final EncryptedObjectStore objects;
+  private final BackupObjects objects;
   private final BackupCounters counters = new BackupCounters();
   private final CheckpointUploader checkpoints;
   private final Step logStep = new Step("log");
@@ -293,12 +292,11 @@ public final class ContinuousBackup implements AutoCloseable {
             store,
             backup.healer.damagedFiles(),
             () -> backup.stopReason == null && backup.uploader.upload(store, leadership));
-    if (uploaded == null) {
-      return;
+    if (uploaded != null) {
+      backup.checkpointedAt = clock.instant();
+      backup.uploader.refresh();
+      backup.retention.request();
     }
-    backup.checkpointedAt = clock.instant();
-    backup.uploader.refresh();
-    backup.retention.request();
   }
 
   private boolean isLeader(MvccStore store) {
@@ -482,9 +480,8 @@ public final class ContinuousBackup implements AutoCloseable {
    */
   public Duration checkpointAge() {
     StoreBackup backup = current;
-    List<BackupCheckpoint> complete =
-        backup == null ? List.of() : backup.uploader.catalog().checkpoints();
-    return ageOf(complete.isEmpty() ? null : complete.getLast().createdAt(), backup);
+    BackupCheckpoint newest = backup == null ? null : backup.uploader.catalog().newest();
+    return ageOf(newest == null ? null : newest.createdAt(), backup);
   }
 
   private Duration ageOf(@Nullable Instant moment, @Nullable StoreBackup backup) {
@@ -506,13 +503,10 @@ public final class ContinuousBackup implements AutoCloseable {
   /** Why the backup has stopped or its last attempt has failed, with a remedy; otherwise null. */
   public @Nullable String error() {
     StoreBackup backup = current;
-    return Stream.of(
-            backup == null ? null : backup.stopReason,
-            logStep.failure,
-            backup != null && backup.isWriting ? checkpointStep.failure : null)
-        .filter(Objects::nonNull)
-        .findFirst()
-        .orElse(null);
+    return backup == null
+        ? null
+        : ObjectUtils.firstNonNull(
+            backup.stopReason, logStep.failure, backup.isWriting ? checkpointStep.failure : null);
   }
 
   /** Why this node keeps failing to delete old objects, with a remedy; otherwise null. */

@@ -21,18 +21,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Stores objects as files below a directory, which is created by the first write. Thread-safe. */
-final class DirectoryObjectStore implements ObjectStore {
+record DirectoryObjectStore(Path root) implements ObjectStore {
   /** The directory in which files are written before they get their names. */
   static final String UNFINISHED = ".tmp";
 
   /** An unfinished file that is this much older than a new file was left by a crash. */
   private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
-
-  private final Path root;
-
-  DirectoryObjectStore(Path root) {
-    this.root = root;
-  }
 
   @Override
   public List<String> directories() {
@@ -87,7 +81,11 @@ final class DirectoryObjectStore implements ObjectStore {
           Files.createTempFile(Files.createDirectories(root.resolve(UNFINISHED)), "", "");
       try {
         deleteAbandoned(Files.getLastModifiedTime(unfinished).toInstant().minus(ABANDONED_AFTER));
-        write(content, unfinished);
+        try (InputStream source = content.source().open();
+            OutputStream file = Files.newOutputStream(unfinished)) {
+          source.transferTo(file);
+        }
+        DurableFiles.sync(unfinished);
         if (replaces || !Files.exists(target)) {
           Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
         }
@@ -100,14 +98,6 @@ final class DirectoryObjectStore implements ObjectStore {
     }
   }
 
-  private static void write(Content content, Path file) throws IOException {
-    try (InputStream source = content.source().open();
-        OutputStream target = Files.newOutputStream(file)) {
-      source.transferTo(target);
-    }
-    DurableFiles.sync(file);
-  }
-
   /** Creates an empty directory and its parents, durably. */
   void createDirectory(String name) {
     try {
@@ -117,14 +107,10 @@ final class DirectoryObjectStore implements ObjectStore {
     }
   }
 
-  private void deleteAbandoned(Instant before) throws IOException {
-    for (Path file : entries(root.resolve(UNFINISHED))) {
-      try {
-        if (Files.getLastModifiedTime(file).toInstant().isBefore(before)) {
-          Files.delete(file);
-        }
-      } catch (NoSuchFileException _) {
-        // Its writer has finished.
+  private void deleteAbandoned(Instant before) {
+    for (var file : list(UNFINISHED, "").entrySet()) {
+      if (file.getValue().modified().isBefore(before)) {
+        delete(UNFINISHED + "/" + file.getKey());
       }
     }
   }

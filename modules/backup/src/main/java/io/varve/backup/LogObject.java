@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestInputStream;
@@ -21,9 +20,9 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Supplier;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,10 +93,11 @@ record LogObject(long previous, long last, long upToMs) implements Comparable<Lo
     MessageDigest outer = Sha256.newDigest();
     long bytes = drain(new DigestInputStream(new DigestInputStream(hashed.get(), inner), outer));
     byte[] hash = inner.digest();
+    outer.update(hash);
     return new ObjectStore.Content(
         () -> new SequenceInputStream(hashed.get(), new ByteArrayInputStream(hash)),
         bytes + HASH_BYTES,
-        HexFormat.of().formatHex(outer.digest(hash)));
+        Sha256.of(outer));
   }
 
   private MessageDigest beginHash(StoreId storeId) {
@@ -107,17 +107,13 @@ record LogObject(long previous, long last, long upToMs) implements Comparable<Lo
   }
 
   private static long drain(InputStream encoded) {
-    try {
-      return encoded.transferTo(OutputStream.nullOutputStream());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.getAsLong(() -> encoded.transferTo(OutputStream.nullOutputStream()));
   }
 
   private static String sha256Of(LogRecord logged) {
     MessageDigest digest = Sha256.newDigest();
     var _ = drain(new DigestInputStream(RecordStreams.encode(List.of(logged)), digest));
-    return HexFormat.of().formatHex(digest.digest());
+    return Sha256.of(digest);
   }
 
   /** Downloads the records, and keeps those of at most {@link #MAX_HEAP_BYTES}. */
@@ -179,7 +175,7 @@ record LogObject(long previous, long last, long upToMs) implements Comparable<Lo
     for (long left = length; left > 0; left -= BUFFER_BYTES) {
       digest.update(source.readNBytes((int) Math.min(left, BUFFER_BYTES)));
     }
-    return new Stored(head, null, HexFormat.of().formatHex(digest.digest()));
+    return new Stored(head, null, Sha256.of(digest));
   }
 
   private static byte[] peek(BufferedInputStream source, int bytes) throws IOException {

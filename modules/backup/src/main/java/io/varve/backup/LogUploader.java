@@ -55,7 +55,7 @@ final class LogUploader {
    */
   private static final int IDLE_TIME_PARTS = 8;
 
-  private final EncryptedObjectStore objects;
+  private final BackupObjects objects;
   private final Supplier<Instant> keptSince;
   private final StoreId storeId;
   private final BackupPin pin;
@@ -94,7 +94,7 @@ final class LogUploader {
 
   /** Creates an uploader; {@code keptSince} returns the oldest time that a restore must reach. */
   LogUploader(
-      EncryptedObjectStore objects,
+      BackupObjects objects,
       StoreId storeId,
       BackupPin pin,
       BackupCounters counters,
@@ -186,25 +186,19 @@ final class LogUploader {
   synchronized void requireKeys() {
     BackupEncryption encryption = objects.encryption();
     String primary = encryption.primaryKey();
-    BackupCheckpoint newest =
-        catalog.checkpoints().isEmpty() ? null : catalog.checkpoints().getLast();
+    BackupCheckpoint newest = catalog.newest();
     if (checkedKeys.equals(primary + newest)) {
       return;
     }
     if (catalog.isEmpty() && !encryption.isOn() && !encryption.allowsUnencrypted()) {
       // A new store beside an encrypted store has probably lost its keyset together with its disk.
       for (BackupCatalog other : BackupLocation.catalogs(objects)) {
-        if (!other.checkpoints().isEmpty()) {
-          var _ =
-              objects.keyOf(
-                  other.checkpoints().getLast().path(other.storeId(), BackupCheckpoint.COMPLETE));
-        }
+        var _ = keyOfNewestCheckpoint(other);
       }
     }
     String ofLog =
         catalog.log().isEmpty() ? null : objects.keyOf(catalog.log().getLast().path(storeId));
-    String ofCheckpoint =
-        newest == null ? null : objects.keyOf(newest.path(storeId, BackupCheckpoint.COMPLETE));
+    String ofCheckpoint = keyOfNewestCheckpoint(catalog);
     if (encryption.isOn()
         && !encryption.allowsUnencrypted()
         && NO_KEY.equals(ofLog)
@@ -213,6 +207,13 @@ final class LogUploader {
     }
     withOtherKey = ofCheckpoint == null || ofCheckpoint.equals(primary) ? null : newest;
     checkedKeys = primary + newest;
+  }
+
+  private @Nullable String keyOfNewestCheckpoint(BackupCatalog of) {
+    BackupCheckpoint newest = of.newest();
+    return newest == null
+        ? null
+        : objects.keyOf(newest.path(of.storeId(), BackupCheckpoint.COMPLETE));
   }
 
   /** Whether a checkpoint was found to be written before the present key. */
@@ -398,17 +399,12 @@ final class LogUploader {
             : Math.min(chain.last(), catalog.checkpoints().getFirst().revision());
     for (LostRevisionTable.Loss loss : source.losses()) {
       LostRevisions range = loss.range();
-      if (range.above().value() >= oldest && !recorded.contains(range)) {
+      long above = range.above().value();
+      if (above >= oldest && !recorded.contains(range)) {
         if (catalog.readLosses(objects).stream().noneMatch(known -> known.range().equals(range))) {
           // What the backup has covered so far was durable.
-          long sinceMs =
-              Math.max(loss.sinceMs(), range.above().value() >= chain.last() ? chain.upToMs() : 0);
-          mark(
-              BackupCatalog.LOSSES,
-              range.above().value(),
-              range.upTo().value(),
-              sinceMs,
-              loss.untilMs());
+          long sinceMs = Math.max(loss.sinceMs(), above >= chain.last() ? chain.upToMs() : 0);
+          Mark.LOSS.write(objects, storeId, above, range.upTo().value(), sinceMs, loss.untilMs());
         }
         recorded.add(range);
       }
@@ -422,7 +418,7 @@ final class LogUploader {
   private void recordClockErrors(LogExport source) {
     for (ClockError error : source.clockErrors()) {
       if (!recorded.contains(error) && !catalog.readClockErrors(objects).contains(error)) {
-        mark(BackupCatalog.CLOCK_ERRORS, error.sinceMs(), error.untilMs());
+        Mark.CLOCK_ERROR.write(objects, storeId, error.sinceMs(), error.untilMs());
       }
       recorded.add(error);
     }
@@ -448,7 +444,7 @@ final class LogUploader {
   @GuardedBy("this")
   private void beginChain(LogExport source, long newest, long upToMs) {
     if (!catalog.chains().isEmpty() || !catalog.checkpoints().isEmpty()) {
-      mark(BackupCatalog.GAPS, catalog.lastRevision(), newest);
+      Mark.GAP.write(objects, storeId, catalog.lastRevision(), newest);
       counters.gaps.increment();
       log.warn(
           "The backup has a gap after revision {} and before {}: the log was trimmed"
@@ -460,11 +456,6 @@ final class LogUploader {
           newest);
     }
     create(new LogObject(newest, newest, upToMs), source, List.of());
-  }
-
-  private void mark(String directory, long... numbers) {
-    objects.create(
-        storeId + "/" + directory + "/" + ObjectNames.format(numbers), ObjectStore.Content.EMPTY);
   }
 
   @GuardedBy("this")

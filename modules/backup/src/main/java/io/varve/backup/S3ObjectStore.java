@@ -11,13 +11,13 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.apache.commons.io.IOUtils;
+import org.apache.commons.lang3.StringUtils;
 import org.apache.commons.lang3.exception.ExceptionUtils;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -28,6 +28,7 @@ import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.ContentStreamProvider;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
@@ -141,15 +142,11 @@ final class S3ObjectStore implements ObjectStore {
 
   @Override
   public List<String> directories() {
+    var request = ListObjectsV2Request.builder().bucket(bucket).prefix(prefix).delimiter("/");
     return call(
         () ->
-            s3
-                .listObjectsV2Paginator(
-                    request -> request.bucket(bucket).prefix(prefix).delimiter("/"))
-                .commonPrefixes()
-                .stream()
-                .map(
-                    found -> found.prefix().substring(prefix.length(), found.prefix().length() - 1))
+            s3.listObjectsV2Paginator(request.build()).commonPrefixes().stream()
+                .map(found -> StringUtils.chop(found.prefix().substring(prefix.length())))
                 .sorted()
                 .toList());
   }
@@ -205,7 +202,7 @@ final class S3ObjectStore implements ObjectStore {
     MessageDigest sha256 = Sha256.newDigest();
     try (InputStream bytes = new DigestInputStream(content.source().open(), sha256)) {
       String md5 = Md5Utils.md5AsBase64(bytes);
-      if (!HexFormat.of().formatHex(sha256.digest()).equals(content.sha256())) {
+      if (!Sha256.of(sha256).equals(content.sha256())) {
         throw new IOException("The content of " + path + " has changed since it was hashed.");
       }
       return md5;
@@ -237,42 +234,26 @@ final class S3ObjectStore implements ObjectStore {
             .contentMD5(md5)
             .overrideConfiguration(options -> options.apiCallAttemptTimeout(timeout))
             .build();
-    try (Streams streams = new Streams(content.source())) {
-      var _ =
-          s3.putObject(
-              request,
-              RequestBody.fromContentProvider(
-                  streams::next, content.bytes(), "application/octet-stream"));
+    // The SDK opens a stream for each attempt and for each signature, and closes only some.
+    List<InputStream> opened = new ArrayList<>();
+    ContentStreamProvider streams =
+        () -> {
+          try {
+            opened.add(content.source().open());
+            return opened.getLast();
+          } catch (IOException e) {
+            throw unreadable(e);
+          }
+        };
+    var body =
+        RequestBody.fromContentProvider(streams, content.bytes(), "application/octet-stream");
+    try {
+      var _ = s3.putObject(request, body);
     } catch (S3Exception e) {
       if (e.statusCode() != PRECONDITION_FAILED) {
         throw e;
       }
-    }
-  }
-
-  /**
-   * The streams of one upload. The SDK opens a stream for each attempt and for each signature, and
-   * closes only some of the streams.
-   */
-  private static final class Streams implements AutoCloseable {
-    private final Source source;
-    private final List<InputStream> opened = new ArrayList<>();
-
-    Streams(Source source) {
-      this.source = source;
-    }
-
-    InputStream next() {
-      try {
-        opened.add(source.open());
-        return opened.getLast();
-      } catch (IOException e) {
-        throw unreadable(e);
-      }
-    }
-
-    @Override
-    public void close() {
+    } finally {
       opened.forEach(IOUtils::closeQuietly); // they were only read
     }
   }
@@ -334,13 +315,10 @@ final class S3ObjectStore implements ObjectStore {
           "The server responded with %s (%s). %s"
               .formatted(e.statusCode(), codeOf(e), remedy(e.statusCode())));
     } catch (SdkException | UncheckedIOException | IllegalStateException e) {
-      Throwable root = ExceptionUtils.getRootCause(e);
-      for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-        if (cause instanceof StoreException ours) {
-          throw ours;
-        }
-      }
-      throw BackupErrors.unavailable(url, describe(root));
+      StoreException ours = ExceptionUtils.throwableOfType(e, StoreException.class);
+      throw ours != null
+          ? ours
+          : BackupErrors.unavailable(url, describe(ExceptionUtils.getRootCause(e)));
     }
   }
 

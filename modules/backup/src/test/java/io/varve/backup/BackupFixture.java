@@ -89,7 +89,7 @@ final class BackupFixture implements AutoCloseable {
     pin = new BackupPin(maxLogBytes);
     store = open(directory);
     var location =
-        new BackupLocation("file:" + bucket, null, _ -> new ObservedObjects()).with(encryption);
+        new BackupLocation("file:" + bucket, null, _ -> new ObservedObjects(), encryption);
     backup =
         new ContinuousBackup(
             new BackupSettings(location, INTERVAL, keepAge, checkpointSettings().uploadDirectory()),

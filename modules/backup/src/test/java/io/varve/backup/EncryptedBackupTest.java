@@ -213,7 +213,7 @@ final class EncryptedBackupTest {
   @Test
   void movedOrModifiedObject_isReportedAsDamaged() throws IOException {
     var plain = new DirectoryObjectStore(source.bucket);
-    var objects = new EncryptedObjectStore(plain, new BackupEncryption(keyset, false));
+    var objects = new BackupObjects(plain, new BackupEncryption(keyset, false), null);
     objects.create("a/log/1", ObjectStore.Content.of(new byte[] {7}));
     byte[] intact = plain.read("a/log/1", InputStream::readAllBytes);
 
@@ -228,7 +228,7 @@ final class EncryptedBackupTest {
     }
   }
 
-  private static void assertDamaged(EncryptedObjectStore objects, String path, byte[] stored) {
+  private static void assertDamaged(BackupObjects objects, String path, byte[] stored) {
     objects.stored().replace(path, ObjectStore.Content.of(stored));
     assertThatThrownBy(
             () -> objects.read(path, InputStream::readAllBytes), "%s bytes", stored.length)

@@ -17,21 +17,11 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
-/** An archive in a file. Thread-safe. */
-public final class ArchiveFile implements RestoreSource {
+/** An archive in a file, which is read only when it is restored. Thread-safe. */
+public record ArchiveFile(Path file, CheckpointReader reader, BackupEncryption encryption)
+    implements RestoreSource {
   /** The scheme of a URL. A single letter is taken as a Windows drive, and not as a scheme. */
   private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+]+:(?=/)|s3:|file:");
-
-  private final Path file;
-  private final CheckpointReader reader;
-  private final BackupEncryption encryption;
-
-  /** Creates a source that reads {@code file} only when it is restored. */
-  public ArchiveFile(Path file, CheckpointReader reader, BackupEncryption encryption) {
-    this.encryption = encryption;
-    this.file = file;
-    this.reader = reader;
-  }
 
   /** Whether the name of a backup is a path: neither the id of a checkpoint nor a URL. */
   public static boolean isPath(String name) {

@@ -12,7 +12,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.MessageDigest;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -134,7 +133,7 @@ final class ArchiveReader {
       left -= length;
     }
     skipZeros(header.paddingBytes());
-    return HexFormat.of().formatHex(hash.digest());
+    return Sha256.of(hash);
   }
 
   private void skipZeros(int length) throws IOException {

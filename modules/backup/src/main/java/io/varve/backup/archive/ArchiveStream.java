@@ -15,37 +15,25 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.apache.commons.io.function.Uncheck;
 import org.apache.commons.io.output.ProxyOutputStream;
 
-/** An archive that is restored while it arrives. It can be read once, by one thread. */
-public final class ArchiveStream implements RestoreSource {
+/**
+ * An archive that is restored while it arrives. It can be read once, by one thread, and is not
+ * closed.
+ *
+ * @param bytes the size of the archive, or -1 if it is unknown
+ * @param keepFreeBytes the disk space that the copy must leave free
+ */
+public record ArchiveStream(
+    InputStream archive,
+    long bytes,
+    long keepFreeBytes,
+    CheckpointReader reader,
+    BackupEncryption encryption)
+    implements RestoreSource {
   /** More than any disk holds, and small enough for sums not to overflow. */
   private static final long MAX_BYTES = 1L << 60;
-
-  private final InputStream archive;
-  private final long bytes;
-  private final long keepFreeBytes;
-  private final CheckpointReader reader;
-  private final BackupEncryption encryption;
-
-  /**
-   * Creates a source that reads {@code archive}, and does not close it.
-   *
-   * @param bytes the size of the archive, or -1 if it is unknown
-   * @param keepFreeBytes the disk space that the copy must leave free
-   */
-  public ArchiveStream(
-      InputStream archive,
-      long bytes,
-      long keepFreeBytes,
-      CheckpointReader reader,
-      BackupEncryption encryption) {
-    this.encryption = encryption;
-    this.archive = archive;
-    this.bytes = bytes;
-    this.keepFreeBytes = keepFreeBytes;
-    this.reader = reader;
-  }
 
   @Override
   public String name() {
@@ -60,18 +48,12 @@ public final class ArchiveStream implements RestoreSource {
   @Override
   public Copy copyTo(Path database) {
     requireSpace(database, Math.max(0, bytes));
-    CheckpointCopy copy;
-    try {
-      copy =
-          ArchiveReader.of(archive, encryption)
-              .read(
-                  (name, fileBytes) -> {
-                    requireSpace(database, fileBytes); // the store may be writing too
-                    return new DatabaseFile(database.resolve(name));
-                  });
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    ArchiveReader.Target files =
+        (name, fileBytes) -> {
+          requireSpace(database, fileBytes); // the store may be writing too
+          return new DatabaseFile(database.resolve(name));
+        };
+    CheckpointCopy copy = Uncheck.get(() -> ArchiveReader.of(archive, encryption).read(files));
     copy.verifyContent(database, reader);
     CheckpointManifest manifest = copy.manifest();
     return new Copy(

@@ -1,7 +1,5 @@
 package io.varve.backup.archive;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
@@ -10,6 +8,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.apache.commons.compress.archivers.tar.TarUtils;
 import org.apache.commons.compress.archivers.zip.ZipEncodingHelper;
+import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
 
 /** The block before a regular file in a tar file. */
@@ -49,12 +48,9 @@ record TarHeader(String path, long bytes, long modifiedEpochSeconds) {
     entry.setSize(bytes);
     entry.setLastModifiedTime(FileTime.from(modifiedEpochSeconds, TimeUnit.SECONDS));
     byte[] block = new byte[BLOCK_BYTES];
-    try {
-      // With binary numbers, a file may have 8 GiB and more.
-      entry.writeEntryHeader(block, ZipEncodingHelper.getZipEncoding(StandardCharsets.UTF_8), true);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    var names = ZipEncodingHelper.getZipEncoding(StandardCharsets.UTF_8);
+    // With binary numbers, a file may have 8 GiB and more.
+    Uncheck.run(() -> entry.writeEntryHeader(block, names, true));
     return block;
   }
 

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -22,22 +21,24 @@ import org.jspecify.annotations.Nullable;
  * The only way to the objects of a backup: encrypts what is written, and decrypts what is read.
  * Without a key, it still recognizes encrypted objects. Listings have the stored sizes.
  * Thread-safe.
+ *
+ * @param mount checks the volume before each call; null if there is no need
  */
-record EncryptedObjectStore(ObjectStore stored, BackupEncryption encryption)
+record BackupObjects(ObjectStore stored, BackupEncryption encryption, @Nullable MountCheck mount)
     implements ObjectStore {
   @Override
   public List<String> directories() {
-    return stored.directories();
+    return mounted().directories();
   }
 
   @Override
   public SortedMap<String, Metadata> list(String directory, String after) {
-    return stored.list(directory, after);
+    return mounted().list(directory, after);
   }
 
   @Override
   public void store(String path, Content content, boolean replaces) {
-    stored.store(path, encrypted(path, content), replaces);
+    send(path, encrypted(path, content), replaces);
   }
 
   private Content encrypted(String path, Content content) {
@@ -60,21 +61,32 @@ record EncryptedObjectStore(ObjectStore stored, BackupEncryption encryption)
    * the same bytes.
    */
   void storeFile(String path, Content content, boolean replaces, Path scratch) {
-    Content sent = content;
-    if (encryption.isOn()) {
-      MessageDigest digest = Sha256.newDigest();
-      try (OutputStream file = new DigestOutputStream(Files.newOutputStream(scratch), digest)) {
-        encrypt(path, content, file);
-        sent =
-            new Content(
-                () -> Files.newInputStream(scratch),
-                Files.size(scratch),
-                HexFormat.of().formatHex(digest.digest()));
-      } catch (IOException e) {
-        throw cannotEncrypt(e);
-      }
+    send(path, encryption.isOn() ? spooled(path, content, scratch) : content, replaces);
+  }
+
+  private Content spooled(String path, Content content, Path scratch) {
+    MessageDigest digest = Sha256.newDigest();
+    try (OutputStream file = new DigestOutputStream(Files.newOutputStream(scratch), digest)) {
+      encrypt(path, content, file);
+      return new Content(
+          () -> Files.newInputStream(scratch), Files.size(scratch), Sha256.of(digest));
+    } catch (IOException e) {
+      throw cannotEncrypt(e);
     }
-    stored.store(path, sent, replaces);
+  }
+
+  private void send(String path, Content content, boolean replaces) {
+    mounted().store(path, content, replaces);
+    if (mount != null && !replaces) {
+      mount.markIfNew();
+    }
+  }
+
+  private ObjectStore mounted() {
+    if (mount != null) {
+      mount.requireMounted();
+    }
+    return stored;
   }
 
   private void encrypt(String path, Content content, OutputStream target) throws IOException {
@@ -90,8 +102,10 @@ record EncryptedObjectStore(ObjectStore stored, BackupEncryption encryption)
 
   @Override
   public <T> T read(String path, Reader<T> reader) {
-    return stored.read(
-        path, content -> reader.read(encryption.decrypt(content, describe(path), path::equals)));
+    return mounted()
+        .read(
+            path,
+            content -> reader.read(encryption.decrypt(content, describe(path), path::equals)));
   }
 
   /**
@@ -99,11 +113,8 @@ record EncryptedObjectStore(ObjectStore stored, BackupEncryption encryption)
    * missing or damaged.
    */
   @Nullable String keyOf(String path) {
-    return BackupErrors.unlessDamaged(
-            () ->
-                stored.read(
-                    path, content -> encryption.keyOf(content, describe(path), path::equals)))
-        .orElse(null);
+    Reader<String> key = content -> encryption.keyOf(content, describe(path), path::equals);
+    return BackupErrors.unlessDamaged(() -> mounted().read(path, key)).orElse(null);
   }
 
   /** Whether a listed object has the size with which {@code file} would be stored now. */
@@ -117,7 +128,7 @@ record EncryptedObjectStore(ObjectStore stored, BackupEncryption encryption)
 
   @Override
   public void delete(String path) {
-    stored.delete(path);
+    mounted().delete(path);
   }
 
   @Override

@@ -8,8 +8,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.InstantSource;
 import java.util.Collection;
-import java.util.List;
-import java.util.SortedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * on the local disk. The first write puts a marker into the directory, and a file of the server
  * remembers the newest marker that the server has seen. Thread-safe.
  */
-final class MountCheckingObjectStore implements ObjectStore {
+final class MountCheck {
   /*
    * A device's name could not serve as the marker, because it may change with each mount. The mere
    * existence of a marker is not enough either: a server that once started before the mount has
@@ -27,12 +25,11 @@ final class MountCheckingObjectStore implements ObjectStore {
    * it on a new volume.
    */
 
-  private static final Logger log = LoggerFactory.getLogger(MountCheckingObjectStore.class);
+  private static final Logger log = LoggerFactory.getLogger(MountCheck.class);
 
   /** The marker is a directory, with an empty directory whose name is the generation. */
   private static final String MARKER = ".varve";
 
-  private final ObjectStore objects;
   private final Path root;
   private final DirectoryObjectStore directory;
   private final Path knownDirectoriesFile;
@@ -43,13 +40,11 @@ final class MountCheckingObjectStore implements ObjectStore {
   private long knownGeneration;
 
   /**
-   * Checks the directory {@code root}, in which {@code objects} stores its files.
+   * Checks the directory {@code root}.
    *
    * @param knownDirectoriesFile has a line for each marker that this server has seen
    */
-  MountCheckingObjectStore(
-      ObjectStore objects, Path root, Path knownDirectoriesFile, InstantSource clock) {
-    this.objects = objects;
+  MountCheck(Path root, Path knownDirectoriesFile, InstantSource clock) {
     this.root = root.toAbsolutePath();
     this.directory = new DirectoryObjectStore(this.root);
     this.knownDirectoriesFile = knownDirectoriesFile;
@@ -57,7 +52,7 @@ final class MountCheckingObjectStore implements ObjectStore {
     this.knownGeneration = readKnownGeneration(knownDirectoriesFile, this.root);
   }
 
-  private synchronized void requireMounted() {
+  synchronized void requireMounted() {
     Path marker = root.resolve(MARKER);
     long generation = newest(directory.list(MARKER, "").keySet());
     if (generation == 0 && Files.isDirectory(marker)) {
@@ -74,7 +69,7 @@ final class MountCheckingObjectStore implements ObjectStore {
     }
   }
 
-  private synchronized void markIfNew() {
+  synchronized void markIfNew() {
     if (knownGeneration == 0) {
       beginGeneration();
     }
@@ -129,43 +124,5 @@ final class MountCheckingObjectStore implements ObjectStore {
 
   private static long newest(Collection<String> generations) {
     return ObjectNames.parse(generations, 1).mapToLong(name -> name[0]).max().orElse(0);
-  }
-
-  @Override
-  public void store(String path, Content content, boolean replaces) {
-    requireMounted();
-    objects.store(path, content, replaces);
-    if (!replaces) {
-      markIfNew();
-    }
-  }
-
-  @Override
-  public List<String> directories() {
-    requireMounted();
-    return objects.directories();
-  }
-
-  @Override
-  public SortedMap<String, Metadata> list(String directory, String after) {
-    requireMounted();
-    return objects.list(directory, after);
-  }
-
-  @Override
-  public <T> T read(String path, Reader<T> reader) {
-    requireMounted();
-    return objects.read(path, reader);
-  }
-
-  @Override
-  public void delete(String path) {
-    requireMounted();
-    objects.delete(path);
-  }
-
-  @Override
-  public void close() {
-    objects.close();
   }
 }
