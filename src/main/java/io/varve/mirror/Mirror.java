@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -172,15 +173,15 @@ public final class Mirror implements AutoCloseable {
   private void run() {
     while (!isClosed) {
       if (isReplaced()) {
-        reason = STORE_REPLACED;
-        state = MirrorState.CONNECTING;
+        enter(MirrorState.CONNECTING, STORE_REPLACED);
         used = stores.latest();
       }
       int asked = resyncsRequested.get();
       if (stores.state() == StoreState.FOLLOWING) {
         dropResync(asked, "this node is no longer the leader");
-        reason = "This node is not the leader of its cluster; the leader runs the mirror.";
-        state = MirrorState.CONNECTING;
+        enter(
+            MirrorState.CONNECTING,
+            "This node is not the leader of its cluster; the leader runs the mirror.");
         currentMs = clock.millis(); // the leader reports the lag
         LockSupport.parkNanos(this, RETRY.toNanos());
       } else if (isPaused || state == MirrorState.BLOCKED) {
@@ -191,20 +192,24 @@ public final class Mirror implements AutoCloseable {
     }
   }
 
+  /** The reason comes first, so that whoever sees the state sees its reason too. */
+  private void enter(MirrorState next, String why) {
+    reason = why;
+    state = next;
+  }
+
   /** Follows the source until the stream or the session of this store ends. */
   private void follow(int asked) {
     try {
       StoreSession store = stores.current();
       if (store.transactions().mirrors().isPausedByRestore(settings.name())) {
         dropResync(asked, "this store was restored");
-        reason = PAUSED_BY_RESTORE;
-        state = MirrorState.PAUSED;
+        enter(MirrorState.PAUSED, PAUSED_BY_RESTORE);
         LockSupport.parkNanos(this, RETRY.toNanos());
         return;
       }
       if (state == MirrorState.PAUSED) { // set above while it was being resumed
-        reason = CONNECTING;
-        state = MirrorState.CONNECTING;
+        enter(MirrorState.CONNECTING, CONNECTING);
       }
       new Session(store, asked).follow();
     } catch (VarveException e) {
@@ -245,12 +250,11 @@ public final class Mirror implements AutoCloseable {
     if (isClosed || isPaused) {
       return;
     }
-    reason = why;
     if (BLOCKING.contains(code)) {
       log.warn("Mirror {} is blocked until it is resumed or resynced: {}", settings.name(), why);
-      state = MirrorState.BLOCKED;
+      enter(MirrorState.BLOCKED, why);
     } else {
-      state = MirrorState.CONNECTING;
+      enter(MirrorState.CONNECTING, why);
       LockSupport.parkNanos(this, RETRY.toNanos());
     }
   }
@@ -339,8 +343,8 @@ public final class Mirror implements AutoCloseable {
       if (overtaken == MAX_OVERTAKEN) {
         throw MirrorErrors.sourceLogTrimmed(settings.name());
       }
-      reason = "Comparing the range with its source and writing the differences.";
-      state = MirrorState.COPYING;
+      enter(
+          MirrorState.COPYING, "Comparing the range with its source and writing the differences.");
       copies.incrementAndGet();
       copy = null;
       beginCommit("");
@@ -350,11 +354,7 @@ public final class Mirror implements AutoCloseable {
       if (copy == null) {
         requireConsent(new StoreId(storeId));
         var part = new MirrorPosition(new StoreId(storeId), 0, 0, false, through);
-        copy =
-            new RangeCopy(
-                store.transactions(),
-                settings.into(),
-                some -> commit(part, WriteSet.of(some), null, null));
+        copy = new RangeCopy(store.transactions(), settings.into(), some -> commit(part, some));
       }
       return copy;
     }
@@ -374,12 +374,8 @@ public final class Mirror implements AutoCloseable {
     private void endCopy(WatchEvent.SnapshotEnd end) {
       List<Write> rest = copyOf(end.storeId()).end();
       copy = null;
-      StoreId from = new StoreId(end.storeId());
       commit(
-          new MirrorPosition(from, end.revision(), 0, true, through),
-          WriteSet.of(rest),
-          null,
-          null);
+          new MirrorPosition(new StoreId(end.storeId()), end.revision(), 0, true, through), rest);
       resyncsDone = asked;
       hasJustCopied = true;
       markCurrent(0);
@@ -396,12 +392,9 @@ public final class Mirror implements AutoCloseable {
       WriteSet all = new WriteSet(List.copyOf(deletedRanges), writes.toList(), Set.of());
       beginCommit("");
       long timeMs = commit.time().toEpochMilli();
-      commit(
-          new MirrorPosition(
-              new StoreId(commit.storeId()), commit.revision(), timeMs, true, origins),
-          all,
-          commit.label(),
-          Attribution.of(commit.author(), commit.message()));
+      StoreId from = new StoreId(commit.storeId());
+      var next = new MirrorPosition(from, commit.revision(), timeMs, true, origins);
+      commit(next, all, commit.label(), Attribution.of(commit.author(), commit.message()));
       commits.incrementAndGet();
       changes.addAndGet(all.writes().size());
       markCurrent(Math.max(0, clock.millis() - timeMs));
@@ -441,12 +434,12 @@ public final class Mirror implements AutoCloseable {
           && now - notedMs > POSITION_UPDATE_INTERVAL_MS) {
         notedMs = now;
         StoreId from = new StoreId(progress.storeId());
-        commit(
-            new MirrorPosition(from, progress.revision(), 0, true, through),
-            WriteSet.NONE,
-            null,
-            null);
+        commit(new MirrorPosition(from, progress.revision(), 0, true, through), List.of());
       }
+    }
+
+    private void commit(MirrorPosition next, List<Write> changes) {
+      commit(next, WriteSet.of(changes), null, null);
     }
 
     private void commit(
@@ -465,8 +458,7 @@ public final class Mirror implements AutoCloseable {
     if (currentMs - omissionCheckedMs > POSITION_UPDATE_INTERVAL_MS) {
       checkOmission();
     }
-    reason = omission;
-    state = MirrorState.FOLLOWING;
+    enter(MirrorState.FOLLOWING, omission);
   }
 
   private void checkOmission() {
@@ -487,8 +479,7 @@ public final class Mirror implements AutoCloseable {
     byte[] from = there.bytes();
     int cut = settings.prefix().length();
     byte[] into = settings.into().array();
-    byte[] key = new byte[into.length + from.length - cut];
-    System.arraycopy(into, 0, key, 0, into.length);
+    byte[] key = Arrays.copyOf(into, into.length + from.length - cut);
     System.arraycopy(from, cut, key, into.length, from.length - cut);
     return Key.wrap(key);
   }
@@ -606,8 +597,7 @@ public final class Mirror implements AutoCloseable {
   }
 
   private void wake() {
-    reason = CONNECTING;
-    state = MirrorState.CONNECTING;
+    enter(MirrorState.CONNECTING, CONNECTING);
     isPaused = false;
     LockSupport.unpark(thread);
   }

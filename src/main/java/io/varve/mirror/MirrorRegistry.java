@@ -47,16 +47,8 @@ public final class MirrorRegistry implements AutoCloseable {
       var settings =
           new MirrorSettings(range.mirror(), null, range.source(), range.prefix(), false);
       String reason = "The mirror is not enabled in the settings. Detach it to write to the range.";
-      all.add(
-          new MirrorStatus(
-              settings,
-              MirrorState.DISABLED,
-              reason,
-              mirrors.position(range.mirror()),
-              null,
-              0,
-              0,
-              0));
+      var position = mirrors.position(range.mirror());
+      all.add(new MirrorStatus(settings, MirrorState.DISABLED, reason, position, null, 0, 0, 0));
     }
     return all;
   }

@@ -45,28 +45,26 @@ final class RangeCopy {
 
   /** Takes the next entry that the range must have. */
   void entry(Key key, Value value) {
-    Entry next = peek();
-    while (next != null && next.key().compareTo(key) < 0) {
-      here.remove();
-      add(new Write(next.key(), null));
-      next = peek();
-    }
-    boolean isThere = next != null && next.key().equals(key);
-    if (isThere) {
-      here.remove();
-    }
-    if (next == null || !isThere || !next.value().equals(value)) {
+    Entry next = deleteBefore(key);
+    Value present = next != null && next.key().equals(key) ? here.remove().value() : null;
+    if (!value.equals(present)) {
       add(new Write(key, value));
     }
   }
 
   /** Ends the list of entries, and returns the writes that are left to commit. */
   List<Write> end() {
-    for (Entry next = peek(); next != null; next = peek()) {
-      here.remove();
-      add(new Write(next.key(), null));
-    }
+    var _ = deleteBefore(null);
     return writes;
+  }
+
+  /** Deletes the keys below {@code key}, or all keys that are left, and returns the next entry. */
+  private @Nullable Entry deleteBefore(@Nullable Key key) {
+    Entry next = peek();
+    for (; next != null && (key == null || next.key().compareTo(key) < 0); next = peek()) {
+      add(new Write(here.remove().key(), null));
+    }
+    return next;
   }
 
   private void add(Write write) {
