@@ -80,6 +80,7 @@ final class NginxIT {
                 messages,
                 false,
                 false,
+                false,
                 environment);
         assertThat(Cli.run(shell, new CheckCommand(), new OfflineBackups(), "export"))
             .isEqualTo(ExitCode.UNAVAILABLE.code);

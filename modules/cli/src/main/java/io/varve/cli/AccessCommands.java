@@ -22,8 +22,7 @@ final class AccessCommands {
           boolean onThisMachine)
       throws InterruptedException {
     if (context.connection().hasCredentials()) {
-      throw new CommandException(
-          ExitCode.USAGE,
+      throw CommandException.usage(
           "A token or a certificate is set, which would be used instead of the sign-in. Unset"
               + " VARVE_TOKEN and VARVE_CERT, or remove the options.");
     }

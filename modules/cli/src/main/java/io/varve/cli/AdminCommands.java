@@ -219,7 +219,7 @@ final class AdminCommands {
           @Nullable Long times)
       throws InterruptedException {
     if (!interval.isPositive()) {
-      throw new CommandException(ExitCode.USAGE, "--interval must be positive, such as 2s.");
+      throw CommandException.usage("--interval must be positive, such as 2s.");
     }
     Printer printer = context.printer();
     long views = times == null ? Long.MAX_VALUE : times;
@@ -248,7 +248,12 @@ final class AdminCommands {
 
   private static CommandOutput topView(VarveAdmin admin) {
     JsonNode status = JsonFields.parse(admin.status().json());
-    List<HotKey> hotKeys = hotKeys(admin);
+    List<HotKey> hotKeys;
+    try {
+      hotKeys = admin.hotKeys(HOT_KEYS);
+    } catch (ForbiddenException _) {
+      hotKeys = null; // the caller may not read keys
+    }
     ObjectNode json = new JsonFields();
     TOP.forEach(pointer -> json.set(pointer.substring(1).replace('/', '.'), status.at(pointer)));
     if (hotKeys == null) {
@@ -260,15 +265,6 @@ final class AdminCommands {
     JsonNode cluster = JsonFields.parse(admin.cluster().json());
     return new CommandOutput(
         json, KeyEscaping.forTerminal(StatusViews.top(status, cluster, hotKeys)));
-  }
-
-  /** Returns the keys with the most conflicts, or null if the caller may not read keys. */
-  private static @Nullable List<HotKey> hotKeys(VarveAdmin admin) {
-    try {
-      return admin.hotKeys(HOT_KEYS);
-    } catch (ForbiddenException _) {
-      return null;
-    }
   }
 
   @Command(
@@ -395,8 +391,7 @@ final class AdminCommands {
 
   private static String required(@Nullable String id) {
     if (id == null || id.isEmpty()) {
-      throw new CommandException(
-          ExitCode.USAGE, "This action needs an ID or a NAME as its next argument.");
+      throw CommandException.usage("This action needs an ID or a NAME as its next argument.");
     }
     return id;
   }

@@ -15,7 +15,6 @@ import io.varve.cli.release.RolloutOptions;
 import io.varve.client.ConditionalTransaction;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveCondition;
-import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveScan;
@@ -28,7 +27,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -100,20 +98,6 @@ final class ApplyCommands {
               .create(Objects.requireNonNull(options.tag), HistoryPoint.of(result.revision()));
     }
     return result.exitCode();
-  }
-
-  static void export(
-      CommandContext context, KeyDirectory directory, Stream<VarveEntry> entries, boolean replaces)
-      throws IOException {
-    try (entries) {
-      context.print(JsonFields.of("entries", directory.write(entries.iterator(), replaces)));
-    }
-    var secrets = new Secrets(context.caller().secrets());
-    if (directory.list().files().keySet().stream().anyMatch(secrets::hides)) {
-      context.tell(
-          "Warning: the directory has secrets in plain text. Keep them out of version"
-              + " control.");
-    }
   }
 
   @Command(
@@ -192,8 +176,7 @@ final class ApplyCommands {
               syntax,
               client.admin().limits());
       if (files.isEmpty() && !plan.differences().isEmpty() && !isForced) {
-        throw new CommandException(
-            ExitCode.USAGE,
+        throw CommandException.usage(
             "%s has no files. To delete the %s of the prefix, add --force."
                 .formatted(directory.root(), Plurals.keys(plan.differences().size())));
       }

@@ -1,7 +1,6 @@
 package io.varve.cli;
 
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.ExitCode;
 import io.varve.client.EntryReader;
 import io.varve.client.TransactionOptions;
 import io.varve.client.VarveClient;
@@ -44,11 +43,10 @@ final class AsOfOptions {
   /** Returns null for the newest state. */
   @Nullable HistoryPoint point() {
     if (revision != null && time != null) {
-      throw new CommandException(ExitCode.USAGE, "Specify --revision or --at, not both.");
+      throw CommandException.usage("Specify --revision or --at, not both.");
     }
     if (revision instanceof HistoryPoint.AtTime) {
-      throw new CommandException(
-          ExitCode.USAGE, "--revision takes a number or a tag. For a time, use --at.");
+      throw CommandException.usage("--revision takes a number or a tag. For a time, use --at.");
     }
     return time == null ? revision : HistoryPoint.of(time);
   }

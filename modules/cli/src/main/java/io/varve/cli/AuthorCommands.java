@@ -2,7 +2,6 @@ package io.varve.cli;
 
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
-import io.varve.cli.output.ExitCode;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveScan;
@@ -46,7 +45,7 @@ final class AuthorCommands {
               description = "Also list the commits that only extended expiries.")
           boolean withRenewals) {
     if (limit < 1) {
-      throw new CommandException(ExitCode.USAGE, "--limit must be at least 1.");
+      throw CommandException.usage("--limit must be at least 1.");
     }
     VarveScan pages = range.scan(context).pageSize(Math.min(limit, MAX_COMMITS_PER_PAGE));
     VarveClient client = context.client();
@@ -95,15 +94,12 @@ final class AuthorCommands {
       if (known.size() >= MAX_KNOWN_COMMITS) {
         known.clear();
       }
-      for (KeyVersion version : client.history(entry.key(), 1, entry.revision() + 1).versions()) {
-        known.put(version.revision(), withoutValue(version));
+      for (KeyVersion last : client.history(entry.key(), 1, entry.revision() + 1).versions()) {
+        var withoutValue =
+            new KeyVersion(last.revision(), null, last.time(), last.author(), last.message());
+        known.put(last.revision(), withoutValue);
       }
     }
     return known.get(entry.revision());
-  }
-
-  private static KeyVersion withoutValue(KeyVersion version) {
-    return new KeyVersion(
-        version.revision(), null, version.time(), version.author(), version.message());
   }
 }

@@ -89,16 +89,21 @@ final class BackupCommands {
                 keys)
             : null;
     if (location == null && (endpoint != null || region != null)) {
-      throw usage("--endpoint and --region need the URL of a backup, such as s3://bucket/path.");
+      throw CommandException.usage(
+          "--endpoint and --region need the URL of a backup, such as s3://bucket/path.");
     }
     switch (first) {
       case "list", "ls" -> {
         if (location == null && backup != null) {
-          throw usage(
+          throw CommandException.usage(
               "Name a URL such as s3://bucket/path or file:/directory, or omit the URL to"
                   + " list the server's own backup.");
         }
-        return list(context, location);
+        return printList(
+            context,
+            location == null
+                ? JsonFields.parse(context.admin().backups().json())
+                : context.backupCheck().list(location));
       }
       case "new-key" -> newKey(context, backup);
       case "verify" -> {
@@ -107,12 +112,13 @@ final class BackupCommands {
         } else if (backup != null) {
           context.print(verify(context, Path.of(backup), keys));
         } else {
-          throw usage("Name the backup: varve backup verify FILE, or varve backup verify URL.");
+          throw CommandException.usage(
+              "Name the backup: varve backup verify FILE, or varve backup verify URL.");
         }
       }
       default -> {
         if (backup != null || first.equals("-") || URL.matcher(first).matches()) {
-          throw usage("Name one file to write, or the action list or verify.");
+          throw CommandException.usage("Name one file to write, or the action list or verify.");
         }
         context.print(save(context, Path.of(first).toAbsolutePath(), force, keys));
       }
@@ -139,13 +145,15 @@ final class BackupCommands {
   private static void requireWritable(Path file, boolean force) {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
       if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-        throw usage(file + " is not a regular file. Name another file.");
+        throw CommandException.usage(file + " is not a regular file. Name another file.");
       }
       if (!force) {
-        throw usage(file + " exists. Name another file, or replace it with --force.");
+        throw CommandException.usage(
+            file + " exists. Name another file, or replace it with --force.");
       }
     } else if (!Files.isDirectory(Objects.requireNonNull(file.getParent()))) {
-      throw usage("The directory " + file.getParent() + " does not exist. Create it first.");
+      throw CommandException.usage(
+          "The directory " + file.getParent() + " does not exist. Create it first.");
     }
   }
 
@@ -157,7 +165,7 @@ final class BackupCommands {
       out.flush();
       channel.force(true);
     } catch (IOException e) {
-      throw usage(
+      throw CommandException.usage(
           "Cannot write to %s (%s). Free disk space there, or name a file on another disk."
               .formatted(partial.getParent(), e.getMessage()));
     }
@@ -182,15 +190,6 @@ final class BackupCommands {
       verified = context.backupCheck().verify(location, bytes -> progress.add(bytes, -1));
     }
     var _ = printList(context, verified);
-  }
-
-  /** Lists the backup at {@code location}, or the server's own backup if the location is null. */
-  private static ExitCode list(CommandContext context, BackupCheck.@Nullable Location location) {
-    return printList(
-        context,
-        location == null
-            ? JsonFields.parse(context.admin().backups().json())
-            : context.backupCheck().list(location));
   }
 
   /**
@@ -270,7 +269,8 @@ final class BackupCommands {
           boolean force)
       throws IOException {
     if ((source == null) == (to == null && from == null)) {
-      throw usage("Name either a checkpoint or a file, or a moment with --to or --from.");
+      throw CommandException.usage(
+          "Name either a checkpoint or a file, or a moment with --to or --from.");
     }
     VarveAdmin admin = force ? context.admin().forcingRestores() : context.admin();
     RestoreReport restored;
@@ -283,7 +283,7 @@ final class BackupCommands {
     } else if (CHECKPOINT_ID.matcher(source).matches()) {
       restored = admin.restoreCheckpoint(source, confirmed(context, replaced));
     } else if (URL.matcher(source).matches()) {
-      throw usage(
+      throw CommandException.usage(
           "A running server restores only from its own varve.backup.url: use --to or --from. To"
               + " restore from another URL, start the server with --varve.restore=URL.");
     } else {
@@ -327,13 +327,10 @@ final class BackupCommands {
     String open = context.admin().storeId();
     String question = "This replaces store " + open + " and all its data. Type its id to confirm: ";
     if (!open.equals(context.ask(question))) {
-      throw usage("Nothing was restored: the input does not match the id of the store.");
+      throw CommandException.usage(
+          "Nothing was restored: the input does not match the id of the store.");
     }
     return open;
-  }
-
-  private static CommandException usage(String message) {
-    return new CommandException(ExitCode.USAGE, message);
   }
 
   /** A machine that only carries encrypted backups should not need their key. */
@@ -351,7 +348,7 @@ final class BackupCommands {
 
   private static void newKey(CommandContext context, @Nullable String name) throws IOException {
     if (name == null) {
-      throw usage("Name the file: varve backup new-key KEYSET.");
+      throw CommandException.usage("Name the file: varve backup new-key KEYSET.");
     }
     Path named = Path.of(name);
     Path file = Files.exists(named) ? named.toRealPath() : named.toAbsolutePath();

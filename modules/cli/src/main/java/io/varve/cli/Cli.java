@@ -183,8 +183,8 @@ public final class Cli {
    */
   static <T> T fromServerJar(@Nullable T part) {
     if (part == null) {
-      throw new CommandException(
-          ExitCode.USAGE, "This command needs the server's code. Run it with java -jar varve.jar.");
+      throw CommandException.usage(
+          "This command needs the server's code. Run it with java -jar varve.jar.");
     }
     return part;
   }
@@ -344,7 +344,10 @@ public final class Cli {
                 : CommandLine.defaultFactory().create(type);
           }
         };
-    CommandLine root = withVersion(withHelp(new CommandLine(new Cli(context, check), factory)));
+    CommandLine root = withHelp(new CommandLine(new Cli(context, check), factory));
+    OptionSpec version =
+        OptionSpec.builder("--version").versionHelp(true).description("Shows the version.").build();
+    root.getCommandSpec().addOption(version).version(versionLine());
     root.getHelpSectionMap()
         .put(CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::render);
     root.setExpandAtFiles(false); // a key, a value or a message may begin with @
@@ -363,13 +366,6 @@ public final class Cli {
     OptionSpec help =
         OptionSpec.builder("-h", "--help").usageHelp(true).description("Shows this help.").build();
     command.getCommandSpec().addOption(help);
-    return command;
-  }
-
-  private static CommandLine withVersion(CommandLine command) {
-    OptionSpec option =
-        OptionSpec.builder("--version").versionHelp(true).description("Shows the version.").build();
-    command.getCommandSpec().addOption(option).version(versionLine());
     return command;
   }
 
@@ -458,8 +454,7 @@ public final class Cli {
             .filter(setting -> !isSetting(setting))
             .findFirst()
             .orElse(null);
-    throw new CommandException(
-        ExitCode.USAGE,
+    throw CommandException.usage(
         "'%s' is not a setting. Write settings as in --server.port=9090."
             .formatted(fromServerJar(wrong).replaceFirst("(?s)=.*", "")));
   }

@@ -7,7 +7,6 @@ import io.varve.cli.connection.ConnectionSettings;
 import io.varve.cli.connection.TlsFiles;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
-import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Printer;
 import io.varve.cli.release.Rollout;
@@ -25,8 +24,8 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
@@ -170,17 +169,12 @@ final class CommandContext implements AutoCloseable {
     given.put("--cacert", authorities);
     given.put("--cert", certificate);
     given.put("--key", privateKey);
-    String words =
-        given.entrySet().stream()
-            .filter(option -> option.getValue() != null)
-            .map(
-                option ->
-                    " %s '%s'"
-                        .formatted(
-                            option.getKey(),
-                            String.valueOf(option.getValue()).replace("'", "'\\''")))
-            .collect(Collectors.joining());
-    return new Rollout(client(), scope, options, shell.err(), words);
+    var words = new StringBuilder();
+    given.values().removeIf(Objects::isNull);
+    given.forEach(
+        (name, value) ->
+            words.append(" %s '%s'".formatted(name, String.valueOf(value).replace("'", "'\\''"))));
+    return new Rollout(client(), scope, options, shell.err(), words.toString());
   }
 
   VarveAdmin admin() {
@@ -219,8 +213,7 @@ final class CommandContext implements AutoCloseable {
    */
   void confirm(String effect) {
     if (!ask(effect + " Continue? [y/N] ").strip().matches("(?i)y|yes")) {
-      throw new CommandException(
-          ExitCode.USAGE, "Nothing was changed. To confirm without a prompt, add --yes.");
+      throw CommandException.usage("Nothing was changed. To confirm without a prompt, add --yes.");
     }
   }
 

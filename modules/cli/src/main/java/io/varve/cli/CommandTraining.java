@@ -59,6 +59,7 @@ final class CommandTraining {
               ShellEnvironment.ofProcess().err(),
               false,
               false,
+              false,
               Map.of(
                   "VARVE_URL",
                   "http://localhost:" + server.getLocalPort(),

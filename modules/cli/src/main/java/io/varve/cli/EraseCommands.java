@@ -66,7 +66,7 @@ final class EraseCommands {
     VarveKey key = named.name(context);
     VarveKey prefix = named.prefix();
     if (key == null && prefix == null) {
-      throw new CommandException(ExitCode.USAGE, "Specify KEY or --prefix.");
+      throw CommandException.usage("Specify KEY or --prefix.");
     }
     var options =
         new EraseOptions(key == null ? Objects.requireNonNull(prefix) : key, key == null, isAll);

@@ -25,18 +25,17 @@ final class FolderLister {
   private final int depth;
   private @Nullable VarveKey end;
   private @Nullable VarveKey start;
-  private boolean isExhausted;
+  private boolean isExhausted = true;
 
   /**
-   * Creates a lister for a folder, whose name may be given with or without the trailing slash. An
-   * empty name selects the top level.
+   * Creates a lister for the keys and folders that begin with {@code prefix} and are in the same
+   * folder as the last segment of the prefix. An empty prefix selects the top level.
    */
-  FolderLister(EntryReader reader, byte[] folder) {
-    byte[] path = withSlash(folder);
+  FolderLister(EntryReader reader, byte[] prefix) {
     this.reader = reader;
-    this.depth = path.length;
-    this.start = depth == 0 ? null : VarveKey.of(path);
-    this.end = depth == 0 ? null : prefixEnd(path);
+    this.depth = prefix.length;
+    this.start = depth == 0 ? null : VarveKey.of(prefix);
+    this.end = start == null ? null : VarveScan.prefix(start).upperBound();
   }
 
   /** Returns the prefix of a folder, which ends with a slash unless it is empty. */
@@ -49,27 +48,9 @@ final class FolderLister {
     return path;
   }
 
-  private FolderLister(EntryReader reader, VarveKey prefix, int depth) {
-    this.reader = reader;
-    this.depth = depth;
-    this.start = prefix;
-    this.end = VarveScan.prefix(prefix).upperBound();
-  }
-
-  /**
-   * Creates a lister for the keys and folders that begin with {@code prefix} and are in the same
-   * folder as the last segment of the prefix.
-   */
-  static FolderLister startingWith(EntryReader reader, byte[] prefix) {
-    return prefix.length == 0
-        ? new FolderLister(reader, prefix)
-        : new FolderLister(reader, VarveKey.of(prefix), prefix.length);
-  }
-
   /** Reads the keys and folders lazily. */
   Stream<VarveKey> read(Function<VarveScan, List<VarveScan>> readable) {
     Iterator<VarveScan> parts = readable.apply(VarveScan.range(start, end)).iterator();
-    isExhausted = true;
     return Stream.generate(() -> nextPage(parts))
         .takeWhile(page -> !page.isEmpty())
         .flatMap(Set::stream);
@@ -82,15 +63,12 @@ final class FolderLister {
   private Set<VarveKey> nextPage(Iterator<VarveScan> parts) {
     Set<VarveKey> rows = nextPage();
     while (rows.isEmpty() && parts.hasNext()) {
-      parts
-          .next()
-          .intersection(VarveScan.range(start, null))
-          .ifPresent(
-              rest -> {
-                start = rest.start();
-                end = rest.end();
-                isExhausted = false;
-              });
+      VarveScan rest = parts.next().intersection(VarveScan.range(start, null)).orElse(null);
+      if (rest != null) {
+        start = rest.start();
+        end = rest.end();
+        isExhausted = false;
+      }
       rows = nextPage();
     }
     return rows;
@@ -112,7 +90,7 @@ final class FolderLister {
       start =
           length == 0
               ? VarveKey.of(Arrays.copyOf(bytes, bytes.length + 1))
-              : prefixEnd(row.bytes());
+              : VarveScan.prefix(row).upperBound();
     }
     isExhausted = page.size() < PAGE || (start != null && end != null && start.compareTo(end) >= 0);
     return rows;
@@ -129,12 +107,5 @@ final class FolderLister {
       }
     }
     return 0;
-  }
-
-  /** The first possible key after all keys of a folder. */
-  private static VarveKey prefixEnd(byte[] folder) {
-    byte[] next = folder.clone();
-    next[next.length - 1]++;
-    return VarveKey.of(next);
   }
 }

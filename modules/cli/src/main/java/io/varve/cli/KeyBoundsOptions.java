@@ -1,7 +1,6 @@
 package io.varve.cli;
 
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.ExitCode;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveScan;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +22,7 @@ final class KeyBoundsOptions {
     if (prefix == null) {
       return VarveScan.range(start, end);
     } else if (start != null || end != null) {
-      throw new CommandException(
-          ExitCode.USAGE, "Specify a key or a prefix, or --start and --end, not both.");
+      throw CommandException.usage("Specify a key or a prefix, or --start and --end, not both.");
     }
     return VarveScan.prefix(prefix);
   }

@@ -25,7 +25,6 @@ import io.varve.client.history.KeyHistory;
 import io.varve.client.history.KeyVersion;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,7 +70,7 @@ final class KeyCommands {
 
   private static CommandException missing(VarveKey key) {
     return new CommandException(
-        ExitCode.NOT_FOUND, "There is no key " + KeyEscaping.writeLine(key.bytes()) + '.');
+        ExitCode.NOT_FOUND, "There is no key " + KeyEscaping.writeLine(key) + '.');
   }
 
   @Command(name = "put", description = "Writes a key. Without VALUE, reads standard input.")
@@ -103,7 +102,7 @@ final class KeyCommands {
           @Nullable Long ifRevision)
       throws IOException, InterruptedException {
     if (text != null && file != null) {
-      throw new CommandException(ExitCode.USAGE, "Specify VALUE or --file, not both.");
+      throw CommandException.usage("Specify VALUE or --file, not both.");
     }
     VarveValue value =
         text != null ? VarveValue.text(text) : VarveValue.of(read(context.shell().in(), file));
@@ -122,7 +121,7 @@ final class KeyCommands {
         () ->
             conditions.isEmpty()
                 ? message.client(context).put(key, put.value()).revision()
-                : run(message.client(context), conditions, List.of(put)).revision();
+                : run(message.client(context), conditions, put).revision();
     if (!rollout.check()) {
       context.print(JsonFields.of("revision", write.getAsLong()));
       return ExitCode.OK;
@@ -151,26 +150,24 @@ final class KeyCommands {
           @Nullable Long ifRevision) {
     VarveKey prefix = named.prefix();
     if (named.isEmpty() || (prefix != null && ifRevision != null)) {
-      throw new CommandException(
-          ExitCode.USAGE, "Specify either KEY or --prefix; --if-revision requires KEY.");
+      throw CommandException.usage("Specify either KEY or --prefix; --if-revision requires KEY.");
     }
     VarveKey key = named.key(context);
-    if (prefix != null && confirmation.asks(context)) {
-      confirmDeletion(context, VarveScan.prefix(prefix));
+    ConditionalTransaction.Result done;
+    RangeDeleted deleted;
+    if (key != null) {
+      done =
+          run(message.client(context), unchanged(key, ifRevision), new VarveOperation.Delete(key));
+      deleted = new RangeDeleted(done.results().deleted(0) ? 1 : 0, false);
+    } else {
+      VarveScan range = VarveScan.prefix(Objects.requireNonNull(prefix));
+      if (confirmation.asks(context)) {
+        confirmDeletion(context, range);
+      }
+      done = run(message.client(context), List.of(), new VarveOperation.DeleteRange(range));
+      deleted = counted(context, range, done);
     }
-    List<VarveCondition> conditions = key == null ? List.of() : unchanged(key, ifRevision);
-    VarveOperation delete =
-        key == null
-            ? new VarveOperation.DeleteRange(VarveScan.prefix(Objects.requireNonNull(prefix)))
-            : new VarveOperation.Delete(key);
-    ConditionalTransaction.Result done = run(message.client(context), conditions, List.of(delete));
-    RangeDeleted deleted =
-        key == null
-            ? counted(context, Objects.requireNonNull(prefix), done)
-            : new RangeDeleted(done.results().deleted(0) ? 1 : 0, false);
-
     if (deleted.more()) {
-
       context.tell("All keys with the prefix were deleted; the count is a lower bound.");
     }
     context.print(
@@ -185,12 +182,11 @@ final class KeyCommands {
    * so a larger number is counted at the revision before the delete.
    */
   private static RangeDeleted counted(
-      CommandContext context, VarveKey prefix, ConditionalTransaction.Result done) {
+      CommandContext context, VarveScan range, ConditionalTransaction.Result done) {
     RangeDeleted first = done.results().deletedRange(0);
     try {
       return first.more()
-          ? new RangeDeleted(
-              context.client().at(done.revision() - 1).count(VarveScan.prefix(prefix)), false)
+          ? new RangeDeleted(context.client().at(done.revision() - 1).count(range), false)
           : first;
     } catch (VarveException _) {
       return first; // the delete is committed, so the command must not fail
@@ -247,9 +243,9 @@ final class KeyCommands {
 
   /** Runs a transaction whose conditions must hold. */
   private static ConditionalTransaction.Result run(
-      VarveClient client, List<VarveCondition> conditions, List<VarveOperation> operations) {
+      VarveClient client, List<VarveCondition> conditions, VarveOperation operation) {
     ConditionalTransaction.Result done =
-        client.run(new ConditionalTransaction(conditions, operations, List.of(), null));
+        client.run(new ConditionalTransaction(conditions, List.of(operation), List.of(), null));
     if (!done.succeeded()) {
       throw new CommandException(
           ExitCode.CONFLICT,
@@ -259,16 +255,14 @@ final class KeyCommands {
     return done;
   }
 
-  private static byte[] read(InputStream standardInput, @Nullable Path file) {
+  private static byte[] read(InputStream standardInput, @Nullable Path file) throws IOException {
     try (InputStream in = file == null ? standardInput : Files.newInputStream(file)) {
       byte[] value = in.readNBytes(MAX_VALUE_BYTES + 1);
       if (value.length > MAX_VALUE_BYTES) {
-        throw new CommandException(
-            ExitCode.USAGE, "The value exceeds 512 MiB, the most that a server can accept.");
+        throw CommandException.usage(
+            "The value exceeds 512 MiB, the most that a server can accept.");
       }
       return value;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.varve.cli;
 
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.client.ForbiddenException;
 import io.varve.client.VarveClient;
@@ -42,9 +41,8 @@ final class KeyOrPrefix {
   @Nullable VarveKey key(CommandContext context) {
     requireOnlyOne();
     if (key != null && !isChecked && isOnlyPrefix(context.client(), key)) {
-      String shown = KeyEscaping.writeLine(key.bytes());
-      throw new CommandException(
-          ExitCode.USAGE,
+      String shown = KeyEscaping.writeLine(key);
+      throw CommandException.usage(
           "There is no key %s, but other keys begin with it. To name all of them, write --prefix %s."
               .formatted(shown, shown));
     }
@@ -63,7 +61,7 @@ final class KeyOrPrefix {
 
   private void requireOnlyOne() {
     if (key != null && prefix != null) {
-      throw new CommandException(ExitCode.USAGE, "Specify either KEY or --prefix, not both.");
+      throw CommandException.usage("Specify either KEY or --prefix, not both.");
     }
   }
 

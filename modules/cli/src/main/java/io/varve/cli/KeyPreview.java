@@ -40,7 +40,7 @@ record KeyPreview(List<VarveKey> first, long total) {
 
   /** Prints the first keys, and how many more keys there are. */
   void show(CommandContext context) {
-    first.forEach(key -> context.tell("  " + KeyEscaping.writeLine(key.bytes())));
+    first.forEach(key -> context.tell("  " + KeyEscaping.writeLine(key)));
     if (total > first.size()) {
       context.tell("  and " + (total - first.size()) + " more");
     }

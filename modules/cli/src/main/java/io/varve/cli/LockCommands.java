@@ -68,7 +68,7 @@ final class LockCommands {
 
     private VarveLock lock(CommandContext context) {
       if (lease.compareTo(Duration.ofSeconds(1)) < 0) {
-        throw new CommandException(ExitCode.USAGE, "--ttl must be at least 1s.");
+        throw CommandException.usage("--ttl must be at least 1s.");
       }
       VarveLock lock = context.client().lock(key).lease(lease);
       return owner == null ? lock : lock.owner(owner);
@@ -90,8 +90,7 @@ final class LockCommands {
 
     private int revoke(CommandContext context, long token) {
       if (program != null || onlyShows) {
-        throw new CommandException(
-            ExitCode.USAGE, "Specify only one of --revoke, --show and COMMAND.");
+        throw CommandException.usage("Specify only one of --revoke, --show and COMMAND.");
       }
       if (!lock(context).revoke(token)) {
         throw new CommandException(
@@ -102,7 +101,7 @@ final class LockCommands {
 
     private int show(CommandContext context) {
       if (program != null) {
-        throw new CommandException(ExitCode.USAGE, "Specify --show or COMMAND, not both.");
+        throw CommandException.usage("Specify --show or COMMAND, not both.");
       }
       VarveLock.Holder holder =
           lock(context)

@@ -2,7 +2,6 @@ package io.varve.cli;
 
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
-import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.StatusViews;
 import io.varve.client.admin.ClusterInfo;
@@ -99,6 +98,6 @@ final class MemberCommands {
   }
 
   private static CommandException usage(String synopsis) {
-    return new CommandException(ExitCode.USAGE, "An argument is missing. Write: " + synopsis);
+    return CommandException.usage("An argument is missing. Write: " + synopsis);
   }
 }

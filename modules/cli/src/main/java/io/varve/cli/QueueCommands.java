@@ -137,8 +137,7 @@ final class QueueCommands {
     if (words.isEmpty() != (lists || isAll || caller != null || action == Action.MIGRATE)
         || (isAll && action != Action.REQUEUE)
         || (caller != null && action != Action.TAKE_BACK)) {
-      throw new CommandException(
-          ExitCode.USAGE,
+      throw CommandException.usage(
           "Write: varve queue %s NAME%s"
               .formatted(
                   action,
@@ -181,10 +180,10 @@ final class QueueCommands {
 
   private static ExitCode list(
       CommandContext context, List<JobInfo> jobs, int limit, String kind, boolean isSecret) {
-    if (context
-            .printer()
-            .table(QueueViews.JOB_HEADER, jobs.stream().map(job -> QueueViews.job(job, isSecret)))
-        == 0) {
+    context
+        .printer()
+        .table(QueueViews.JOB_HEADER, jobs.stream().map(job -> QueueViews.job(job, isSecret)));
+    if (jobs.isEmpty()) {
       context.tell("The queue has no " + kind + '.');
     } else if (jobs.size() == limit) {
       context.tell("These are the first %s %s; see --limit.".formatted(limit, kind));
@@ -197,9 +196,12 @@ final class QueueCommands {
         JsonFields.of("jobs", result.jobs())
             .and("deadLetters", result.deadLetters())
             .and("claimed", result.claimed()));
-    String notice = result.notice();
-    if (notice != null) {
-      context.tell(notice);
+    if (result.claimed() > 0) {
+      context.tell(
+          "Claimed jobs were not moved. Stop the workers of version 0.4.0, and run this"
+              + " command again when their leases have expired.");
+    } else if (result.jobs() + result.deadLetters() == 0) {
+      context.tell("Found no job of version 0.4.0 under this name.");
     }
     return result.claimed() == 0 ? ExitCode.OK : ExitCode.CONFLICT;
   }

@@ -38,7 +38,7 @@ final class RangeCommands {
               description = "The folder to list, such as users/ (default: the top level).")
           @Nullable String folder) {
     byte[] path = KeyEscaping.read(folder == null ? "" : folder);
-    var level = new FolderLister(asOf.of(context.client()), path);
+    var level = new FolderLister(asOf.of(context.client()), FolderLister.withSlash(path));
     long found = context.printer().all(level.read(context::readable).map(CommandOutput::key));
     if (found == 0) {
       throw new CommandException(ExitCode.NOT_FOUND, "There are no keys in this folder.");
@@ -51,7 +51,7 @@ final class RangeCommands {
       description = "Prints the keys and folders that complete a word, for the shell.")
   static void completeKey(
       @Mixin CommandContext context, @Parameters(paramLabel = "WORD") String word) {
-    var level = FolderLister.startingWith(context.clientForOneRead(), KeyEscaping.read(word));
+    var level = new FolderLister(context.clientForOneRead(), KeyEscaping.read(word));
     context
         .printer()
         .all(level.read(context::readable).limit(MAX_COMPLETIONS).map(CommandOutput::key));

@@ -107,15 +107,14 @@ final class RevertCommands {
     var preview = new RevertPreview(client, revert, context.shell().err(), Cli.usersClock());
     long olderSecrets = preview.warnOfOlderSecrets(context.caller().secrets());
     boolean asks = !options.isDryRun && confirmation.asks(context);
-    RevertResult result;
-    if (options.isDryRun || asks || options.isInParts) { // finds a refusal before the first part
-      result = options.send(client, revert.asDryRun(), totals -> {});
-      if (asks) {
-        confirm(context, options, result, plan -> preview.show(plan, reveal.of(context::caller)));
-      }
-      result = options.isDryRun ? result : run(context, options, client, revert, result);
-    } else {
-      result = options.send(client, revert, totals -> {});
+    // A dry run also finds a refusal before the first part.
+    boolean plans = options.isDryRun || asks || options.isInParts;
+    RevertResult result = options.send(client, plans ? revert.asDryRun() : revert, totals -> {});
+    if (asks) {
+      confirm(context, options, result, plan -> preview.show(plan, reveal.of(context::caller)));
+    }
+    if (plans && !options.isDryRun) {
+      result = run(context, options, client, revert, result);
     }
     context.printer().one(CommandOutput.reverted(result, olderSecrets));
     if (options.isDryRun && context.printer().isText()) {
@@ -314,41 +313,33 @@ final class RevertCommands {
     private VarveRevert revert(VarveScan range) {
       if (commit != null) {
         if (!state.isNow() || since != null) {
-          throw new CommandException(
-              ExitCode.USAGE,
+          throw CommandException.usage(
               "--commit cannot be combined with --revision, --at or --if-unchanged-since.");
         }
         return range.equals(VarveScan.all()) ? commits(commit) : commits(commit).within(range);
       }
       if (isWhole != range.equals(VarveScan.all())) {
-        throw new CommandException(
-            ExitCode.USAGE,
+        throw CommandException.usage(
             "Specify either keys (KEY, --prefix, --start or --end), or --whole to revert every key,"
                 + " or --commit.");
       }
-      return isWhole ? VarveRevert.whole(target()) : VarveRevert.of(range, target());
+      HistoryPoint target = state.point();
+      if (target == null) {
+        throw CommandException.usage("Specify either --revision or --at: the state to go back to.");
+      }
+      return isWhole ? VarveRevert.whole(target) : VarveRevert.of(range, target);
     }
 
     private static VarveRevert commits(String text) {
       Matcher named = COMMITS.matcher(text);
       if (!named.matches()) {
-        throw new CommandException(
-            ExitCode.USAGE,
+        throw CommandException.usage(
             "--commit takes a revision such as 41, or two revisions such as 18..41.");
       }
       long last = Long.parseLong(named.group(2));
       return named.group(1) == null
           ? VarveRevert.commit(last)
           : VarveRevert.commits(Long.parseLong(named.group(1)), last);
-    }
-
-    private HistoryPoint target() {
-      HistoryPoint named = state.point();
-      if (named != null) {
-        return named;
-      }
-      throw new CommandException(
-          ExitCode.USAGE, "Specify either --revision or --at: the state to go back to.");
     }
 
     private RevertResult send(

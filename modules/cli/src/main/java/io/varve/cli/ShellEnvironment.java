@@ -35,17 +35,6 @@ record ShellEnvironment(
   /** The name of {@link #in} in messages. */
   static final String INPUT = "the standard input";
 
-  /** Creates a non-interactive environment, in which the command cannot prompt the user. */
-  ShellEnvironment(
-      InputStream in,
-      OutputStream out,
-      PrintStream err,
-      boolean showsProgress,
-      boolean printsToTerminal,
-      Map<String, String> environment) {
-    this(in, out, err, showsProgress, printsToTerminal, false, environment);
-  }
-
   /**
    * Prints a message for the user, with escapes for the characters that a terminal would interpret.
    */

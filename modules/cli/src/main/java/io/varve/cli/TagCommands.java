@@ -1,7 +1,6 @@
 package io.varve.cli;
 
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.JsonFields;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveScan;
@@ -39,12 +38,12 @@ final class TagCommands {
       @Mixin AsOfOptions asOf,
       @Mixin MessageOption message) {
     if (isWhole == (prefix != null)) {
-      throw new CommandException(ExitCode.USAGE, "Specify either --prefix or --whole.");
+      throw CommandException.usage("Specify either --prefix or --whole.");
     } else if (isDelete && (isMove || !asOf.isNow() || message.isPresent())) {
-      throw new CommandException(ExitCode.USAGE, "--delete takes only a name and a prefix.");
+      throw CommandException.usage("--delete takes only a name and a prefix.");
     }
-    VarveTags tags =
-        message.client(context).tags(prefix == null ? VarveScan.all() : VarveScan.prefix(prefix));
+    VarveScan range = prefix == null ? VarveScan.all() : VarveScan.prefix(prefix);
+    VarveTags tags = message.client(context).tags(range);
     TagInfo tag =
         isDelete
             ? tags.delete(name)
@@ -52,12 +51,7 @@ final class TagCommands {
     context.print(json(tag));
     if (!isDelete
         && prefix != null
-        && context
-            .client()
-            .at(tag.revision())
-            .keys(VarveScan.prefix(prefix).pageSize(1))
-            .findAny()
-            .isEmpty()) {
+        && context.client().at(tag.revision()).keys(range.pageSize(1)).findAny().isEmpty()) {
       context.tell(
           "The prefix has no keys in this state, so a revert to the tag deletes all of its"
               + " keys.");
@@ -76,7 +70,7 @@ final class TagCommands {
       case HistoryPoint.AtRevision at -> at.revision();
       case HistoryPoint.AtTag tag -> context.client().tags(range).get(tag.name()).revision();
       case HistoryPoint.AtTime _ ->
-          throw new CommandException(ExitCode.USAGE, "Specify a revision or a tag, not a time.");
+          throw CommandException.usage("Specify a revision or a tag, not a time.");
     };
   }
 

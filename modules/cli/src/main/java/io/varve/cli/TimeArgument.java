@@ -11,10 +11,10 @@ import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.TemporalAccessor;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
 
@@ -28,27 +28,21 @@ final class TimeArgument {
   static final String FORMS = "10m (ago; also s, h, d, w), 2026-12-01 or 2026-12-01T12:00:00Z";
 
   /** The units of a duration, from the largest to the smallest. */
-  private enum Unit {
-    WEEK("w|weeks?", Duration.ofDays(7)),
-    DAY("d|days?", Duration.ofDays(1)),
-    HOUR("h|hrs?|hours?", Duration.ofHours(1)),
-    MINUTE("m|mins?|minutes?", Duration.ofMinutes(1)),
-    SECOND("s|secs?|seconds?", Duration.ofSeconds(1)),
-    MILLISECOND("ms", Duration.ofMillis(1));
+  private static final List<Unit> UNITS =
+      List.of(
+          new Unit("w|weeks?", Duration.ofDays(7)),
+          new Unit("d|days?", Duration.ofDays(1)),
+          new Unit("h|hrs?|hours?", Duration.ofHours(1)),
+          new Unit("m|mins?|minutes?", Duration.ofMinutes(1)),
+          new Unit("s|secs?|seconds?", Duration.ofSeconds(1)),
+          new Unit("ms", Duration.ofMillis(1)));
 
-    private final String names;
-    private final Duration length;
-
-    Unit(String names, Duration length) {
-      this.names = names;
-      this.length = length;
-    }
-  }
+  private record Unit(String names, Duration length) {}
 
   /** Matches a duration. The pattern has one capturing group for the amount of each unit. */
   private static final Pattern DURATION =
       Pattern.compile(
-          Stream.of(Unit.values())
+          UNITS.stream()
               .map(unit -> "(?:(\\d{1,9}(?:\\.\\d{1,9})?) ?(?:" + unit.names + ") ?)?")
               .collect(Collectors.joining("", "(?=.)", "")));
 
@@ -99,7 +93,7 @@ final class TimeArgument {
     }
     Duration sum = Duration.ZERO;
     int group = 1;
-    for (Unit unit : Unit.values()) {
+    for (Unit unit : UNITS) {
       String amount = amounts.group(group++);
       if (amount != null) {
         BigDecimal unitMs = BigDecimal.valueOf(unit.length.toMillis());

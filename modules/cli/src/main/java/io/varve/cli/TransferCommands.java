@@ -6,6 +6,7 @@ import io.varve.cli.formats.EntryCache;
 import io.varve.cli.formats.EntryFormat;
 import io.varve.cli.formats.EntrySource;
 import io.varve.cli.formats.EtcdApiImport;
+import io.varve.cli.formats.EtcdDumpReader;
 import io.varve.cli.formats.EtcdGateway;
 import io.varve.cli.formats.EtcdKeyImport;
 import io.varve.cli.formats.EtcdSource;
@@ -16,6 +17,7 @@ import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Plurals;
+import io.varve.cli.output.Secrets;
 import io.varve.cli.release.KeyDirectory;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveEntry;
@@ -51,11 +53,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Commands that copy entries between files and a store. */
 final class TransferCommands {
-  private static final String GZIP = ".gz";
   private static final String ENTRIES = "entries";
   private static final int BUFFER_BYTES = 1 << 16;
 
@@ -91,19 +91,22 @@ final class TransferCommands {
       @Option(names = "--format", paramLabel = "FORMAT", description = "ndjson or csv.")
           @Nullable EntryFormat chosen)
       throws IOException {
-    Path file = target == null ? null : Path.of(target);
-    if (target != null && (target.endsWith("/") || Files.isDirectory(Path.of(target)))) {
-      if (prefix == null || chosen != null) {
-        throw new CommandException(
-            ExitCode.USAGE, "An export to a directory needs --prefix, and takes no --format.");
-      }
-      ApplyCommands.export(
-          context,
-          new KeyDirectory(Path.of(target), prefix),
-          RangeCommands.entries(context.client(), asOf, bounds.scan(prefix)),
-          force);
-    } else {
-      exportFile(context, asOf, file, bounds.scan(prefix), chosen, force);
+    Path path = target == null ? null : Path.of(target);
+    if (path == null || !(String.valueOf(target).endsWith("/") || Files.isDirectory(path))) {
+      exportFile(context, asOf, path, bounds.scan(prefix), chosen, force);
+      return;
+    } else if (prefix == null || chosen != null) {
+      throw CommandException.usage(
+          "An export to a directory needs --prefix, and takes no --format.");
+    }
+    var directory = new KeyDirectory(path, prefix);
+    try (var entries = RangeCommands.entries(context.client(), asOf, bounds.scan(prefix))) {
+      context.print(JsonFields.of(ENTRIES, directory.write(entries.iterator(), force)));
+    }
+    var secrets = new Secrets(context.caller().secrets());
+    if (directory.list().files().keySet().stream().anyMatch(secrets::hides)) {
+      context.tell(
+          "Warning: the directory has secrets in plain text. Keep them out of version control.");
     }
   }
 
@@ -118,14 +121,13 @@ final class TransferCommands {
     if (chosen == null
         && file != null
         && !file.toString().matches("(?i).*\\.(ndjson|csv)(\\.gz)?")) {
-      throw new CommandException(
-          ExitCode.USAGE,
+      throw CommandException.usage(
           "The file name must end with .ndjson or .csv, optionally followed by .gz. For another"
               + " name, specify --format.");
     }
     EntryFormat format = chosen == null ? EntryFormat.of(file) : chosen;
     if (format == EntryFormat.ETCD || format == EntryFormat.CONSUL) {
-      throw new CommandException(ExitCode.USAGE, "The format must be ndjson or csv.");
+      throw CommandException.usage("The format must be ndjson or csv.");
     }
 
     try (Stream<VarveEntry> found = RangeCommands.entries(context.client(), asOf, scan)) {
@@ -133,7 +135,7 @@ final class TransferCommands {
         ShellEnvironment shell = context.shell();
         var _ = write(found.iterator(), format, shell.out(), shell.printsToTerminal(), shell);
       } else if (Files.exists(file) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-        try (OutputStream pipe = create(file, isCompressed(file))) {
+        try (OutputStream pipe = create(file, file)) {
           var _ = write(found.iterator(), format, pipe, false, context.shell());
         }
       } else {
@@ -157,7 +159,7 @@ final class TransferCommands {
       throws IOException {
     try (DraftFile draft = new DraftFile(file)) {
       long written;
-      try (OutputStream out = create(draft.path(), isCompressed(file))) {
+      try (OutputStream out = create(draft.path(), file)) {
         written = write(entries, format, out, false, shell);
       }
       if (written == 0 && !isForced && hasOtherContent(file, draft.path())) {
@@ -176,7 +178,9 @@ final class TransferCommands {
     return Files.exists(file) && Files.size(file) > 0 && Files.mismatch(file, other) >= 0;
   }
 
-  private static OutputStream create(Path file, boolean isCompressed) throws IOException {
+  /** Opens {@code file}, and compresses if the name of {@code target} asks for it. */
+  private static OutputStream create(Path file, Path target) throws IOException {
+    boolean isCompressed = target.toString().toLowerCase(Locale.ROOT).endsWith(".gz");
     OutputStream out = Files.newOutputStream(file);
     return isCompressed ? new GZIPOutputStream(out, BUFFER_BYTES) : out;
   }
@@ -248,18 +252,15 @@ final class TransferCommands {
       throws IOException {
     boolean isAddress = source != null && source.matches("https?://.*");
     if (isAddress && chosen != EntryFormat.ETCD) {
-      throw new CommandException(ExitCode.USAGE, "Only --from etcd takes an address.");
+      throw CommandException.usage("Only --from etcd takes an address.");
     }
     if (isForEtcdApi && (chosen != EntryFormat.ETCD || message.isPresent())) {
-      throw new CommandException(
-          ExitCode.USAGE, "--etcd-api needs --from etcd, and takes no --message.");
+      throw CommandException.usage("--etcd-api needs --from etcd, and takes no --message.");
     }
     Path file = source == null || source.equals("-") || isAddress ? null : Path.of(source);
     EntryFormat format = chosen == null ? EntryFormat.of(file) : chosen;
     NodeLimits limits = context.admin().limits();
-    var skipped =
-        new SkippedEntries(limits.keyBytes(), limits.valueBytes())
-            .takingEmptyDumps(takesEmptyDumps);
+    var skipped = new SkippedEntries(limits.keyBytes(), limits.valueBytes(), takesEmptyDumps);
     Path regular = file != null && Files.isRegularFile(file) ? file.toRealPath() : null;
     String storeId = context.admin().storeId();
     if (isForEtcdApi) {
@@ -307,7 +308,13 @@ final class TransferCommands {
     }
     requireSameStore(context, storeId);
     position.finish();
-    return report(context, entries, before, skipped, position.commits());
+    skipped.report(context.shell().err());
+    context.print(
+        JsonFields.of(ENTRIES, entries)
+            .and("importedBefore", before)
+            .and("leftOut", skipped.leftOut())
+            .and("commits", position.commits()));
+    return skipped.leftOut() == 0 ? okUnlessEmpty(context, entries + before) : ExitCode.CONFLICT;
   }
 
   /**
@@ -327,13 +334,13 @@ final class TransferCommands {
         .filter(found::admits)
         .peek(cache::add)
         .filter(entry -> unreported.isLive(entry, clock))
-        .peek(entry -> requireWritable(entry.key(), writable));
-  }
-
-  private static void requireWritable(VarveKey key, List<VarveScan> writable) {
-    if (!contains(writable, key)) {
-      throw refused("you may not write the key %s. varve whoami shows your rights.", key);
-    }
+        .peek(
+            entry -> {
+              if (!contains(writable, entry.key())) {
+                throw refused(
+                    "you may not write the key %s. varve whoami shows your rights.", entry.key());
+              }
+            });
   }
 
   private static Consumer<VarveOperation.Put> refusingOwnedKeys(
@@ -366,7 +373,7 @@ final class TransferCommands {
   private static CommandException refused(String reason, VarveKey key) {
     return new CommandException(
         ExitCode.REFUSED,
-        "Nothing was written: " + reason.replace("%s", KeyEscaping.writeLine(key.bytes())));
+        "Nothing was written: " + reason.replace("%s", KeyEscaping.writeLine(key)));
   }
 
   /**
@@ -401,7 +408,7 @@ final class TransferCommands {
       }
     }
     try (Reader in = open(file, context.shell())) {
-      return copy(context, EtcdSource.ofDump(in, skipped));
+      return copy(context, new EtcdDumpReader(in, skipped));
     }
   }
 
@@ -430,12 +437,11 @@ final class TransferCommands {
               + result.otherKeys()
               + ". For an exact copy, delete all keys there and import again.");
     }
-    ObjectNode json =
+    context.print(
         JsonFields.of(ENTRIES, result.entries())
             .and("leases", result.leases())
             .and("sourceRevision", result.source().revision())
-            .and("revision", result.revision());
-    context.print(json);
+            .and("revision", result.revision()));
     return wasWritten || result.otherKeys() > 0
         ? ExitCode.CONFLICT
         : okUnlessEmpty(context, result.entries());
@@ -450,22 +456,6 @@ final class TransferCommands {
       throw new CommandException(
           ExitCode.CONFLICT, "Store " + storeId + " was replaced during the import. Import again.");
     }
-  }
-
-  private static ExitCode report(
-      CommandContext context,
-      long entries,
-      long before,
-      SkippedEntries skipped,
-      @Nullable String commits) {
-    skipped.report(context.shell().err());
-    ObjectNode json =
-        JsonFields.of(ENTRIES, entries)
-            .and("importedBefore", before)
-            .and("leftOut", skipped.leftOut())
-            .and("commits", commits);
-    context.print(json);
-    return skipped.leftOut() == 0 ? okUnlessEmpty(context, entries + before) : ExitCode.CONFLICT;
   }
 
   private static ExitCode okUnlessEmpty(CommandContext context, long entries) {
@@ -558,9 +548,5 @@ final class TransferCommands {
     String commits = position.commits() == null ? "" : "; commits: " + position.commits();
     return new CommandException(
         code, why + " (" + Plurals.entries(position.entries()) + " imported" + commits + ")");
-  }
-
-  private static boolean isCompressed(Path file) {
-    return file.toString().toLowerCase(Locale.ROOT).endsWith(GZIP);
   }
 }

@@ -55,7 +55,7 @@ final class FolderListerTest {
   private final Keys keys = new Keys();
 
   private Stream<String> list(String folder) {
-    return new FolderLister(keys, folder.getBytes(StandardCharsets.UTF_8))
+    return new FolderLister(keys, FolderLister.withSlash(folder.getBytes(StandardCharsets.UTF_8)))
         .read(List::of)
         .map(VarveKey::text);
   }

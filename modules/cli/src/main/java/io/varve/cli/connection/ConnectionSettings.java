@@ -42,8 +42,7 @@ public record ConnectionSettings(
 
   public ConnectionSettings {
     if (token != null && !TOKEN.matcher(token).matches()) { // HttpRequest's error would quote it
-      throw new CommandException(
-          ExitCode.USAGE,
+      throw CommandException.usage(
           "The token may contain only letters, digits and -._~+/. Check VARVE_TOKEN or the token"
               + " file.");
     }
@@ -65,7 +64,7 @@ public record ConnectionSettings(
       Map<String, String> environment,
       InstantSource clock) {
     if (url != null && profile != null) {
-      throw new CommandException(ExitCode.USAGE, "Specify --url or --profile, not both.");
+      throw CommandException.usage("Specify --url or --profile, not both.");
     }
     Map<String, String> variables = profile == null ? environment : Map.of();
     String address = url == null ? variables.get("VARVE_URL") : url;
@@ -83,8 +82,8 @@ public record ConnectionSettings(
             settingsFile(environment).resolveSibling("logins"),
             clock);
     if (!tlsOptions.isEmpty() && !settings.usesTls()) {
-      throw new CommandException(
-          ExitCode.USAGE, "--cacert, --cert and --key need a URL that begins with https://.");
+      throw CommandException.usage(
+          "--cacert, --cert and --key need a URL that begins with https://.");
     }
     return settings;
   }
@@ -155,7 +154,13 @@ public record ConnectionSettings(
   private static Map<String, String> profile(
       @Nullable String name, Map<String, String> environment) {
     String prefix = (name == null ? DEFAULT_PROFILE : name) + '.';
-    Properties all = settings(environment);
+    Path file = settingsFile(environment);
+    Properties all = new Properties();
+    try {
+      all.load(new StringReader(Files.exists(file) ? TextReader.textOf(file) : ""));
+    } catch (IOException e) {
+      throw CommandException.usage("Cannot read " + file + ": " + e.getMessage());
+    }
     Map<String, String> profile = new HashMap<>();
     for (String setting : all.stringPropertyNames()) {
       if (setting.startsWith(prefix)) {
@@ -163,8 +168,7 @@ public record ConnectionSettings(
       }
     }
     if (name != null && !profile.containsKey("url")) {
-      throw new CommandException(
-          ExitCode.USAGE, "There is no " + name + ".url in " + settingsFile(environment) + '.');
+      throw CommandException.usage("There is no " + name + ".url in " + file + '.');
     }
     return profile;
   }
@@ -183,8 +187,7 @@ public record ConnectionSettings(
     List<URI> urls =
         Stream.of(addresses.split(",", -1)).map(String::strip).map(URI::create).toList();
     if (urls.stream().anyMatch(url -> !url.isAbsolute() || url.getRawAuthority() == null)) {
-      throw new CommandException(
-          ExitCode.USAGE,
+      throw CommandException.usage(
           "The URL of the server needs a scheme and a host, such as " + DEFAULT_URL + '.');
     }
     return urls;
@@ -198,25 +201,11 @@ public record ConnectionSettings(
         .resolve(Path.of("varve", "config.properties"));
   }
 
-  private static Properties settings(Map<String, String> environment) {
-    Properties settings = new Properties();
-    Path file = settingsFile(environment);
-    if (Files.exists(file)) {
-      try {
-        settings.load(new StringReader(TextReader.textOf(file)));
-      } catch (IOException e) {
-        throw new CommandException(ExitCode.USAGE, "Cannot read " + file + ": " + e.getMessage());
-      }
-    }
-    return settings;
-  }
-
   private static String read(Path tokenFile) {
     try {
       return TextReader.textOf(tokenFile).strip();
     } catch (IOException _) {
-      throw new CommandException(
-          ExitCode.USAGE,
+      throw CommandException.usage(
           "Cannot read the token file " + tokenFile + ". Check its path and permissions.");
     }
   }

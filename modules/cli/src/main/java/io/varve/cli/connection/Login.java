@@ -230,8 +230,7 @@ public final class Login {
         return change.get();
       }
     } catch (IOException e) {
-      throw new CommandException(
-          ExitCode.USAGE,
+      throw CommandException.usage(
           "Cannot write %s (%s). Check its directory."
               .formatted(file, e.getClass().getSimpleName()));
     } finally {

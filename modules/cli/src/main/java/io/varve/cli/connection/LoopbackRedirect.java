@@ -2,7 +2,6 @@ package io.varve.cli.connection;
 
 import com.sun.net.httpserver.HttpServer;
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.ExitCode;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -30,8 +29,8 @@ final class LoopbackRedirect {
     try {
       server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), PORT), 0);
     } catch (IOException _) {
-      throw new CommandException(
-          ExitCode.USAGE, "Cannot listen at " + URI + ". End the program that uses this port.");
+      throw CommandException.usage(
+          "Cannot listen at " + URI + ". End the program that uses this port.");
     }
     server.createContext(
         "/",

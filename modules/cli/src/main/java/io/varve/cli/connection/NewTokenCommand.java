@@ -23,8 +23,10 @@ import tools.jackson.databind.json.JsonMapper;
  * The command that generates a token. The command prints the token once, for the token's owner. It
  * also prints the settings for the server, which contain only a hash of the token. The command
  * starts no server and opens no store.
+ *
+ * @param limits the lists of prefixes that were given, by the name of their setting
  */
-public final class NewTokenCommand {
+public record NewTokenCommand(String name, List<String> roles, Map<String, List<String>> limits) {
   public static final String COMMAND = "new-token";
 
   /** The roles that the server knows. */
@@ -49,18 +51,6 @@ public final class NewTokenCommand {
 
   /** The words of four letters or more that YAML does not read as text. */
   private static final Set<String> YAML_WORDS = Set.of("true", "false", "null");
-
-  private final String name;
-  private final List<String> roles;
-
-  /** The lists of prefixes that were given, by the name of their setting. */
-  private final Map<String, List<String>> limits;
-
-  private NewTokenCommand(String name, List<String> roles, Map<String, List<String>> limits) {
-    this.limits = limits;
-    this.name = name;
-    this.roles = roles;
-  }
 
   /** Runs the command with the arguments after its name, and returns its exit code. */
   public static int run(List<String> arguments, PrintStream out, PrintStream err) {
@@ -153,7 +143,7 @@ public final class NewTokenCommand {
                 sha256: [<old hash>, %s]
         """
             .formatted(token, key(), hash, roleNames.replace(",", ", "), limitsInYaml(), hash);
-    if (!isValidInVariables()) {
+    if (!name.matches("[a-z0-9]+")) { // a variable preserves neither case nor dashes
       return settings;
     }
     String variable = "VARVE_SECURITY_TOKENS_" + name.toUpperCase(Locale.ROOT);
@@ -168,26 +158,19 @@ public final class NewTokenCommand {
         """
             .formatted(variable, hash, variable, roleNames);
     StringBuilder all = new StringBuilder(settings).append(variables);
-    limits.forEach(
-        (setting, prefixes) ->
-            all.append(
-                "%s_%s=%s\n"
-                    .formatted(
-                        variable,
-                        setting.replace("-", "").toUpperCase(Locale.ROOT),
-                        String.join(",", prefixes))));
+    for (var limit : limits.entrySet()) {
+      String suffix = limit.getKey().replace("-", "").toUpperCase(Locale.ROOT);
+      all.append("%s_%s=%s\n".formatted(variable, suffix, String.join(",", limit.getValue())));
+    }
     return all.toString();
   }
 
   private String limitsInYaml() {
     StringBuilder lines = new StringBuilder();
-    limits.forEach(
-        (setting, prefixes) ->
-            lines
-                .append("\n        ")
-                .append(setting)
-                .append(": ")
-                .append(JsonMapper.shared().writeValueAsString(prefixes)));
+    for (var limit : limits.entrySet()) {
+      String prefixes = JsonMapper.shared().writeValueAsString(limit.getValue());
+      lines.append("\n        %s: %s".formatted(limit.getKey(), prefixes));
+    }
     return lines.toString();
   }
 
@@ -202,14 +185,6 @@ public final class NewTokenCommand {
     return name.matches("[a-z][a-z0-9-]{3,}") && !YAML_WORDS.contains(name)
         ? name
         : "\"" + name + "\"";
-  }
-
-  /**
-   * Returns whether the name can be part of an environment variable, which preserves neither case
-   * nor dashes.
-   */
-  private boolean isValidInVariables() {
-    return name.matches("[a-z0-9]+");
   }
 
   /** Uses only the JDK, because every command hashes the URL of its sign-in. */

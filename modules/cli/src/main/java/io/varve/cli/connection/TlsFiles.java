@@ -3,7 +3,6 @@ package io.varve.cli.connection;
 import static java.util.Objects.requireNonNull;
 
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.ExitCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -52,7 +51,7 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
   /** Reads the files. Throws a {@link CommandException} if one is missing or invalid. */
   public SSLContext read() {
     if (certificate == null && key != null) {
-      throw usage(
+      throw CommandException.usage(
           "The key " + key + " needs its certificate. Name the certificate file with --cert.");
     }
     try {
@@ -63,7 +62,8 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
           null);
       return context;
     } catch (GeneralSecurityException | IOException e) {
-      throw usage("Cannot set up TLS: " + e.getMessage() + ". Check --cacert, --cert and --key.");
+      throw CommandException.usage(
+          "Cannot set up TLS: " + e.getMessage() + ". Check --cacert, --cert and --key.");
     }
   }
 
@@ -102,28 +102,31 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
   private static List<X509Certificate> certificates(Path file) {
     String text = text(file);
     if (!text.contains("BEGIN CERTIFICATE-")) {
-      throw usage(file + " has no certificate. Name a PEM file with BEGIN CERTIFICATE.");
+      throw CommandException.usage(
+          file + " has no certificate. Name a PEM file with BEGIN CERTIFICATE.");
     }
     try {
       return pem(text).getCertificates();
     } catch (IllegalStateException | IllegalArgumentException _) {
-      throw usage(file + " has an invalid certificate. Copy the file again.");
+      throw CommandException.usage(file + " has an invalid certificate. Copy the file again.");
     }
   }
 
   private static PrivateKey privateKey(Path file, PublicKey publicKey) {
     String text = text(file);
     if (text.contains("ENCRYPTED PRIVATE KEY") || text.contains("4,ENCRYPTED")) {
-      throw usage("The key in " + file + " is encrypted. Decrypt it with 'openssl pkey'.");
+      throw CommandException.usage(
+          "The key in " + file + " is encrypted. Decrypt it with 'openssl pkey'.");
     }
     if (!text.contains("PRIVATE KEY-")) {
-      throw usage(file + " has no private key. Name the PEM file of the private key with --key.");
+      throw CommandException.usage(
+          file + " has no private key. Name the PEM file of the private key with --key.");
     }
     try {
       return forCertificate(requireNonNull(pem(text).getPrivateKey()), publicKey);
     } catch (GeneralSecurityException
         | IllegalStateException _) { // their messages may quote the key
-      throw usage(
+      throw CommandException.usage(
           "%s has no valid %s key, which the certificate needs. Check --cert and --key."
               .formatted(file, publicKey.getAlgorithm()));
     }
@@ -152,11 +155,7 @@ public record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @
     try {
       return Files.readString(file, StandardCharsets.ISO_8859_1);
     } catch (IOException _) {
-      throw usage("Cannot read " + file + ". Check its path and permissions.");
+      throw CommandException.usage("Cannot read " + file + ". Check its path and permissions.");
     }
-  }
-
-  private static CommandException usage(String message) {
-    return new CommandException(ExitCode.USAGE, message);
   }
 }

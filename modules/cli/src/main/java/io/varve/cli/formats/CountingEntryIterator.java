@@ -1,7 +1,6 @@
 package io.varve.cli.formats;
 
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.ExitCode;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveOperation;
 import io.varve.client.internal.TextReader;
@@ -64,8 +63,7 @@ public final class CountingEntryIterator implements Iterator<VarveOperation.Put>
     } catch (CommandException | TextReader.NotTextException e) { // they name their own place
       throw e;
     } catch (RuntimeException e) {
-      throw new CommandException(
-          ExitCode.USAGE, "Entry " + (count + 1) + " cannot be read: " + reason(e));
+      throw CommandException.usage("Entry " + (count + 1) + " cannot be read: " + reason(e));
     }
   }
 

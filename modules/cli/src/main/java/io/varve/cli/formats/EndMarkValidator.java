@@ -1,7 +1,6 @@
 package io.varve.cli.formats;
 
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.Plurals;
 
 /**
@@ -46,7 +45,7 @@ final class EndMarkValidator {
 
   private void require(boolean holds, String fact) {
     if (isChecked && !holds) {
-      throw new CommandException(ExitCode.USAGE, fact + REMEDY);
+      throw CommandException.usage(fact + REMEDY);
     }
   }
 }

@@ -96,8 +96,7 @@ public final class EtcdApiImport implements AutoCloseable {
       return nodes.post("/v3/kv/range", range).path("count").asLong(0);
     } catch (CommandException e) {
       throw e.exitCode() == ExitCode.NOT_FOUND
-          ? new CommandException(
-              ExitCode.USAGE,
+          ? CommandException.usage(
               "The server does not serve etcd's API. Start it with --varve.etcd.enabled=true.")
           : e;
     }
@@ -142,8 +141,7 @@ public final class EtcdApiImport implements AutoCloseable {
         throw e;
       }
       String first = KeyEscaping.writeLine(KeyEscaping.ofBase64(kvs.path(0).path("key")));
-      throw new CommandException(
-          ExitCode.USAGE,
+      throw CommandException.usage(
           ("The server refuses a key or value as too large, in a batch of size %s that"
                   + " starts with the key %s. Raise varve.etcd.max-request-bytes, or the server's"
                   + " limits for keys and values.")

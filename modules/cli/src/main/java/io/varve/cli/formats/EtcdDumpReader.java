@@ -1,7 +1,6 @@
 package io.varve.cli.formats;
 
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.KeyEscaping;
 import io.varve.cli.output.Plurals;
@@ -21,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The entries in the output of {@code etcdctl get --prefix -w json}. */
-final class EtcdDumpReader implements EntrySource, EtcdSource {
+public final class EtcdDumpReader implements EntrySource, EtcdSource {
   private static final String KVS = "kvs";
   private static final List<String> DUMP_FIELDS = List.of("header", KVS, "more", "count");
   private static final List<String> FIELDS =
@@ -53,7 +52,7 @@ final class EtcdDumpReader implements EntrySource, EtcdSource {
   private long entries;
   private boolean hasValues;
 
-  EtcdDumpReader(Reader in, SkippedEntries skipped) {
+  public EtcdDumpReader(Reader in, SkippedEntries skipped) {
     this.parser = StrictJsonReader.open(in);
     this.skipped = skipped;
     this.hasValues = skipped.takesEmptyDumps();
@@ -161,7 +160,7 @@ final class EtcdDumpReader implements EntrySource, EtcdSource {
 
   private static void require(boolean holds, String fact) {
     if (!holds) {
-      throw new CommandException(ExitCode.USAGE, fact + REMEDY);
+      throw CommandException.usage(fact + REMEDY);
     }
   }
 }

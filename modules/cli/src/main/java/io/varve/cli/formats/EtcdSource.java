@@ -1,6 +1,5 @@
 package io.varve.cli.formats;
 
-import java.io.Reader;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +15,6 @@ public interface EtcdSource {
    *     leases
    */
   record End(long revision, boolean wasWritten) {}
-
-  /** Opens the output of {@code etcdctl get --prefix '' -w json}. */
-  static EtcdSource ofDump(Reader in, SkippedEntries skipped) {
-    return new EtcdDumpReader(in, skipped);
-  }
 
   /** Returns the next {@code KeyValue} in JSON, or null after the last. */
   @Nullable JsonNode nextEntry();

@@ -23,12 +23,17 @@ public final class SkippedEntries {
 
   private final long maxKeyBytes;
   private final long maxValueBytes;
+  private final boolean takesEmptyDumps;
   private final Map<String, Finding> findings = new TreeMap<>();
   private final List<String> notes = new ArrayList<>();
   private long leftOut;
-  private boolean takesEmptyDumps;
 
-  public SkippedEntries(long maxKeyBytes, long maxValueBytes) {
+  /**
+   * {@code takesEmptyDumps} is whether a dump of etcd may have only empty values. Such a dump looks
+   * like one of {@code --keys-only}, whose import would blank the existing values.
+   */
+  public SkippedEntries(long maxKeyBytes, long maxValueBytes, boolean takesEmptyDumps) {
+    this.takesEmptyDumps = takesEmptyDumps;
     this.maxKeyBytes = maxKeyBytes;
     this.maxValueBytes = maxValueBytes;
   }
@@ -88,16 +93,7 @@ public final class SkippedEntries {
 
   /** Returns a new, empty counter with the same limits. */
   public SkippedEntries empty() {
-    return new SkippedEntries(maxKeyBytes, maxValueBytes).takingEmptyDumps(takesEmptyDumps);
-  }
-
-  /**
-   * Sets whether a dump of etcd may have only empty values, and returns this object. Such a dump
-   * looks like one of {@code --keys-only}, whose import would blank the existing values.
-   */
-  public SkippedEntries takingEmptyDumps(boolean takes) {
-    takesEmptyDumps = takes;
-    return this;
+    return new SkippedEntries(maxKeyBytes, maxValueBytes, takesEmptyDumps);
   }
 
   boolean takesEmptyDumps() {

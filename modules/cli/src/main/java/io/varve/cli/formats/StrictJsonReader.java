@@ -119,18 +119,10 @@ public final class StrictJsonReader {
     }
   }
 
-  static JsonNode required(JsonNode object, String name) {
-    if (!object.hasNonNull(name)) {
-      throw new IllegalArgumentException("The field " + name + " is missing.");
-    }
-    return object.get(name);
-  }
-
   /** Returns a field that must be a string. */
   static String text(JsonNode object, String name) {
-    if (!required(object, name).isString()) {
-      throw new IllegalArgumentException("The field " + name + " must be a string.");
-    }
+    require(object.hasNonNull(name), "The field " + name + " is missing.");
+    require(object.get(name).isString(), "The field " + name + " must be a string.");
     return object.get(name).stringValue();
   }
 

@@ -22,38 +22,18 @@ import tools.jackson.databind.json.JsonMapper;
  * keeps its order, its delay and the error of a dead letter, and gets a new id and all its
  * attempts.
  */
-public final class QueueMigration {
-
+public record QueueMigration(VarveClient client, String queue, InstantSource clock) {
   /** The sentence about this command in the help of {@code varve queue}. */
   public static final String HELP = "migrate moves the jobs of version 0.4.0 into it.";
 
   /** The value of a claim that stood for a delay. */
   private static final String DELAYED = "delayed";
 
-  private final VarveClient client;
-  private final String queue;
-  private final InstantSource clock;
-
   /**
    * The numbers of jobs and dead letters that were moved, and of jobs that were left to their
    * workers.
    */
-  public record Result(long jobs, long deadLetters, long claimed) {
-    /** Returns what the user must know besides the numbers, or null. */
-    public @Nullable String notice() {
-      if (claimed > 0) {
-        return "Claimed jobs were not moved. Stop the workers of version 0.4.0, and run this"
-            + " command again when their leases have expired.";
-      }
-      return jobs + deadLetters == 0 ? "Found no job of version 0.4.0 under this name." : null;
-    }
-  }
-
-  public QueueMigration(VarveClient client, String queue, InstantSource clock) {
-    this.clock = clock;
-    this.client = client;
-    this.queue = queue;
-  }
+  public record Result(long jobs, long deadLetters, long claimed) {}
 
   /** Moves all jobs that no worker has claimed. Throws {@link VarveException}. */
   public Result run() {

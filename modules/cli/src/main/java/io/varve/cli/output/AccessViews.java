@@ -60,9 +60,9 @@ public final class AccessViews {
     if (start == null && end == null) {
       return "all keys";
     }
-    String first = start == null ? "" : KeyEscaping.writeLine(start.bytes());
+    String first = start == null ? "" : KeyEscaping.writeLine(start);
     return start != null && Objects.equals(VarveScan.prefix(start).upperBound(), end)
         ? first
-        : first + ".." + (end == null ? "" : KeyEscaping.writeLine(end.bytes()));
+        : first + ".." + (end == null ? "" : KeyEscaping.writeLine(end));
   }
 }

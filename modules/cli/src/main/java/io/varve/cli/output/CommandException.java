@@ -14,6 +14,11 @@ public final class CommandException extends RuntimeException {
     this.exitCode = exitCode;
   }
 
+  /** Returns the failure of a command that was given wrong arguments or input. */
+  public static CommandException usage(String message) {
+    return new CommandException(ExitCode.USAGE, message);
+  }
+
   /** Returns the failure of the sign-in that has caused a failed call, or null. */
   public static @Nullable CommandException behind(VarveException failure) {
     Throwable cause = failure.getCause();

@@ -17,11 +17,9 @@ public final class CommandGroups {
           Map.entry("See and undo changes", "log show blame history diff revert tag tags"),
           Map.entry("Use locks and queues", "lock elect locks queue queues"),
           Map.entry("Sign in and manage access", "login logout whoami access new-token"),
-          Map.entry("Back up and restore", "backup restore checkpoint checkpoints verify check"),
-          Map.entry("Keep or remove history", "hold holds release prune erase erasures"),
-          Map.entry(
-              "Run a server",
-              "serve status top limits flush compact member mirror mirrors drop-idempotency-keys"));
+          Map.entry("Back up and restore", "backup restore checkpoint verify check"),
+          Map.entry("Keep or remove history", "hold prune erase erasures"),
+          Map.entry("Run a server", "serve status top member mirrors drop-idempotency-keys"));
 
   private CommandGroups() {}
 

@@ -10,7 +10,6 @@ import io.varve.client.history.KeyDifference;
 import io.varve.client.history.KeyVersion;
 import io.varve.client.history.RevertResult;
 import io.varve.client.watch.WatchEvent;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -70,7 +69,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     } else if (name.equals("bytes") || name.endsWith("Bytes")) {
       return StatusViews.size(value.asLong());
     }
-    return value.isString() ? shown(value) : value.toString();
+    return plain(value);
   }
 
   /** Creates the output for a JSON object, whose text has one line for each field. */
@@ -91,23 +90,22 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
               JsonNode value = member.getValue();
               return value.isObject()
                   ? members(value, name + ".")
-                  : Stream.of(name + ": " + (value.isString() ? shown(value) : value));
+                  : Stream.of(name + ": " + plain(value));
             });
   }
 
-  private static String shown(JsonNode text) {
-    return KeyEscaping.show(text.stringValue().getBytes(StandardCharsets.UTF_8));
+  private static String plain(JsonNode value) {
+    return value.isString() ? KeyEscaping.show(value.stringValue()) : value.toString();
   }
 
   public static CommandOutput key(VarveKey key) {
-    return new CommandOutput(JsonFields.of(KEY, key), KeyEscaping.writeLine(key.bytes()));
+    return new CommandOutput(JsonFields.of(KEY, key), KeyEscaping.writeLine(key));
   }
 
   public static CommandOutput entry(VarveEntry entry) {
+    String key = KeyEscaping.writeLine(entry.key()) + '\t';
     return new CommandOutput(
-        json(entry),
-        KeyEscaping.writeLine(entry.key().bytes()) + '\t' + shown(entry.value()),
-        () -> KeyEscaping.writeLine(entry.key().bytes()) + '\t' + oneLine(entry.value()));
+        json(entry), key + shown(entry.value()), () -> key + oneLine(entry.value()));
   }
 
   /** Formats a value on one line for people. White space in JSON is removed. */
@@ -176,7 +174,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
             .and("amongGaps", isAmongGaps);
     String what =
         keys.size() == 1 && !commit.more()
-            ? KeyEscaping.writeLine(keys.getFirst().bytes())
+            ? KeyEscaping.writeLine(keys.getFirst())
             : keys.size() + (commit.more() ? "+ keys" : " keys");
 
     String text = row(commit.revision(), commit.time(), what, commit.author(), commit.message());
@@ -189,7 +187,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
    */
   public static CommandOutput blamed(VarveEntry entry, @Nullable KeyVersion version) {
     JsonFields json = JsonFields.of(KEY, entry.key()).and(REVISION, entry.revision());
-    String key = KeyEscaping.writeLine(entry.key().bytes());
+    String key = KeyEscaping.writeLine(entry.key());
     if (version == null) {
       return new CommandOutput(json, entry.revision() + "\t-\t" + key + "\t-\t-");
     }
@@ -205,7 +203,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
 
   /** Shows a text in a cell, with a dash if it is missing. */
   static String column(@Nullable String text) {
-    return text == null ? "-" : KeyEscaping.show(text.getBytes(StandardCharsets.UTF_8));
+    return text == null ? "-" : KeyEscaping.show(text);
   }
 
   /**
@@ -244,7 +242,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     VarveEntry newEntry = difference.after();
     StructuredValue before = oldEntry == null ? null : StructuredValue.of(oldEntry.value());
     StructuredValue after = newEntry == null ? null : StructuredValue.of(newEntry.value());
-    String key = KeyEscaping.writeLine(difference.key().bytes());
+    String key = KeyEscaping.writeLine(difference.key());
     if (before != null && after != null) {
       return "~ " + key + after.changesSince(before);
     } else if (before == null && after == null) {
@@ -269,7 +267,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     KubernetesObject theirs = other == null ? null : KubernetesObject.of(other.value().bytes());
     return own == null || theirs == null
         ? entry(entry).text()
-        : KeyEscaping.writeLine(entry.key().bytes()) + '\t' + own.contrastedWith(theirs);
+        : KeyEscaping.writeLine(entry.key()) + '\t' + own.contrastedWith(theirs);
   }
 
   private static String attributes(VarveValue value) {
@@ -320,7 +318,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
     StringBuilder text = new StringBuilder(of(json).text());
     for (VarveKey key : result.leftOut().firstSpared()) {
       json.withArray("firstSpared").add(KeyEscaping.toJson(key.bytes()));
-      text.append("\nspared key: ").append(KeyEscaping.writeLine(key.bytes()));
+      text.append("\nspared key: ").append(KeyEscaping.writeLine(key));
     }
     for (VarveScan range : result.leftOut().skipped()) {
       VarveKey start = range.start();
@@ -329,7 +327,7 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
       text.append("\nskipped: ")
           .append(
               start != null && range.equals(VarveScan.key(start))
-                  ? KeyEscaping.writeLine(start.bytes())
+                  ? KeyEscaping.writeLine(start)
                   : bounds);
     }
     return new CommandOutput(json, text.toString());
@@ -368,14 +366,14 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
       changes.add(isHidden ? Secrets.masked(entry) : entry);
       lines.add(
           start
-              + KeyEscaping.writeLine(change.key().bytes())
+              + KeyEscaping.writeLine(change.key())
               + '\t'
               + (isHidden ? "(secret changed)" : shown(change.written())));
     }
     for (WatchEvent.Renewal renewal : commit.renewals()) {
       json.withArray("renewals")
           .add(JsonFields.of(KEY, renewal.key()).and("expiresAt", renewal.expiresAt()));
-      lines.add(start + KeyEscaping.writeLine(renewal.key().bytes()) + "\t(renewed)");
+      lines.add(start + KeyEscaping.writeLine(renewal.key()) + "\t(renewed)");
     }
     return new CommandOutput(json, String.join("\n", lines));
   }

@@ -1,5 +1,6 @@
 package io.varve.cli.output;
 
+import io.varve.client.VarveKey;
 import io.varve.client.VarveValue;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -37,6 +38,10 @@ public final class KeyEscaping {
     return text.codePoints().anyMatch(KeyEscaping::isInvisible) ? base64(bytes) : text;
   }
 
+  public static String writeLine(VarveKey key) {
+    return writeLine(key.bytes());
+  }
+
   /**
    * Applies JSON escapes to the characters that a terminal might interpret or hide, except for tabs
    * and line feeds. Compact JSON has the same meaning after this escaping.
@@ -72,6 +77,10 @@ public final class KeyEscaping {
   public static String show(byte[] bytes) {
     String text = write(bytes).replace("\n", "\\n").replace("\r", "\\r").replace("\t", "\\t");
     return text.chars().anyMatch(Character::isISOControl) ? base64(bytes) : text;
+  }
+
+  public static String show(String text) {
+    return show(text.getBytes(StandardCharsets.UTF_8));
   }
 
   public static byte[] read(String text) {

@@ -58,7 +58,8 @@ record KubernetesObject(String title, List<String> texts) {
     String title = kind + ' ' + (namespace.isEmpty() ? "" : namespace + '/') + name;
     return kind.isEmpty()
         ? null
-        : new KubernetesObject(shown(title.strip()), kind.equals("Secret") ? List.of() : texts);
+        : new KubernetesObject(
+            KeyEscaping.show(title.strip()), kind.equals("Secret") ? List.of() : texts);
   }
 
   /** Returns the title, and the first strings that {@code other} does not have. */
@@ -73,15 +74,11 @@ record KubernetesObject(String title, List<String> texts) {
                     text.length() > SHOWN_CHARACTERS
                         ? text.substring(0, SHOWN_CHARACTERS) + "..."
                         : text)
-            .map(KubernetesObject::shown)
+            .map(KeyEscaping::show)
             .collect(Collectors.joining(", "));
     return own.isEmpty()
         ? title
         : title + '\t' + listed + (own.size() > SHOWN_TEXTS ? ", ..." : "");
-  }
-
-  private static String shown(String text) {
-    return KeyEscaping.show(text.getBytes(StandardCharsets.UTF_8));
   }
 
   /** A message without a schema. Only its strings, bytes and nested messages are read. */

@@ -34,10 +34,8 @@ public final class NearestCommand {
       STATE_OPTIONS.stream()
           .filter(command::hasMatchedOption)
           .findFirst()
-          .ifPresent(
-              option ->
-                  lines.add(
-                      "With the oldest complete state: " + line(replace(words, option, oldest))));
+          .map(option -> line(replace(words, option, oldest)))
+          .ifPresent(line -> lines.add("With the oldest complete state: " + line));
     }
     return lines;
   }

@@ -57,14 +57,11 @@ public record RevertPreview(
   public void show(RevertResult plan, Secrets secrets) {
     for (VarveKey key : plan.firstKeys()) {
       List<String> lines = change(key, plan, secrets).lines().toList();
-      lines.stream()
-          .limit(MAX_LINES_PER_KEY)
-          .map(
-              line ->
-                  line.length() > MAX_LINE_CHARACTERS
-                      ? line.substring(0, MAX_LINE_CHARACTERS) + " ..."
-                      : line)
-          .forEach(line -> err.println("  " + KeyEscaping.forTerminal(line)));
+      for (String line : lines.subList(0, Math.min(lines.size(), MAX_LINES_PER_KEY))) {
+        boolean isLong = line.length() > MAX_LINE_CHARACTERS;
+        String shown = isLong ? line.substring(0, MAX_LINE_CHARACTERS) + " ..." : line;
+        err.println("  " + KeyEscaping.forTerminal(shown));
+      }
       if (lines.size() > MAX_LINES_PER_KEY) {
         err.println("    and " + (lines.size() - MAX_LINES_PER_KEY) + " more lines");
       }
@@ -86,7 +83,7 @@ public record RevertPreview(
               .orElse(null);
       return secrets.difference(new KeyDifference(key, now, then)).pretty().get();
     } catch (VarveException e) {
-      return "? " + KeyEscaping.writeLine(key.bytes()) + "\t(" + e.code() + ")";
+      return "? " + KeyEscaping.writeLine(key) + "\t(" + e.code() + ")";
     }
   }
 }

@@ -42,8 +42,7 @@ public record Secrets(List<VarveScan> hidden) {
       return CommandOutput.entry(entry);
     }
     return new CommandOutput(
-        masked(CommandOutput.json(entry)),
-        KeyEscaping.writeLine(entry.key().bytes()) + "\t(secret)");
+        masked(CommandOutput.json(entry)), KeyEscaping.writeLine(entry.key()) + "\t(secret)");
   }
 
   /**
@@ -68,7 +67,7 @@ public record Secrets(List<VarveScan> hidden) {
         "%s %s\t(secret %s)"
             .formatted(
                 sign,
-                KeyEscaping.writeLine(difference.key().bytes()),
+                KeyEscaping.writeLine(difference.key()),
                 plain.json().path("change").asString()));
   }
 

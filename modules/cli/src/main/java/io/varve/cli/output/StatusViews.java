@@ -145,7 +145,7 @@ public final class StatusViews {
     }
     Table table = new Table().row("CONFLICTS", "KEY");
     for (HotKey hot : hotKeys) {
-      table.row(format("%9s", count(hot.conflicts())), KeyEscaping.writeLine(hot.key().bytes()));
+      table.row(format("%9s", count(hot.conflicts())), KeyEscaping.writeLine(hot.key()));
     }
     return table.toString();
   }

@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -70,17 +69,14 @@ public final class UsageErrors {
     String word = typed.toLowerCase(Locale.ROOT);
     int letters = word.replace("-", "").length();
     int tolerance = letters < 2 ? 0 : letters < 6 ? 1 : 2;
-    return Optional.ofNullable(synonyms.get(word))
-        .or(
-            () ->
-                names.stream()
-                    .filter(
-                        name ->
-                            (letters > 2 && name.startsWith(word))
-                                || distance(word, name) <= tolerance)
-                    .min(Comparator.comparingInt(name -> distance(word, name))))
-        .map(name -> " Did you mean '" + name + "'?")
-        .orElse("");
+    String nearest =
+        names.stream()
+            .filter(
+                name -> (letters > 2 && name.startsWith(word)) || distance(word, name) <= tolerance)
+            .min(Comparator.comparingInt(name -> distance(word, name)))
+            .orElse(null);
+    String meant = synonyms.containsKey(word) ? synonyms.get(word) : nearest;
+    return meant == null ? "" : " Did you mean '" + meant + "'?";
   }
 
   /** Returns the edit distance, in which swapping two adjacent letters is one edit. */

@@ -2,7 +2,6 @@ package io.varve.cli.release;
 
 import io.varve.cli.files.YamlText;
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.ExitCode;
 import io.varve.client.VarveValue;
 import io.varve.client.internal.TextReader;
 import java.io.StringReader;
@@ -79,8 +78,7 @@ public enum DocumentSyntax {
       String text = TextReader.textOf(value.bytes(), name);
       String mistake = syntax == null ? null : syntax.mistakeIn(text);
       if (mistake != null) {
-        throw new CommandException(
-            ExitCode.USAGE,
+        throw CommandException.usage(
             "Nothing was written: %s is not valid %s, because it has %s. Correct it, or add --no-validate."
                 .formatted(name, syntax, mistake));
       }

@@ -67,8 +67,7 @@ public record KeyDirectory(Path root, VarveKey prefix) {
 
   public KeyDirectory {
     if (!bytesAsText(prefix.bytes()).endsWith("/")) {
-      throw new CommandException(
-          ExitCode.USAGE,
+      throw CommandException.usage(
           "End the prefix with a slash, as in %s/. Otherwise it also has the keys of neighbors with longer names."
               .formatted(prefix));
     }
@@ -77,7 +76,7 @@ public record KeyDirectory(Path root, VarveKey prefix) {
   /** Reads the names of all files. */
   public Listing list() throws IOException {
     if (!Files.isDirectory(root)) {
-      throw new CommandException(ExitCode.USAGE, root + " is not a directory.");
+      throw CommandException.usage(root + " is not a directory.");
     }
     var listing = new Listing(new TreeMap<>(), new TreeSet<>(), new HashSet<>());
     Path version = mountedVersion();
@@ -119,14 +118,12 @@ public record KeyDirectory(Path root, VarveKey prefix) {
         collect(child, name.resolve(path.relativize(child)), listing);
       }
     } else if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
-      throw new CommandException(
-          ExitCode.USAGE,
+      throw CommandException.usage(
           path
               + " is a link or a special file, which could lead out of the directory. Replace it"
               + " with a file.");
     } else if (listing.files().putIfAbsent(keyOf(name), path) != null) {
-      throw new CommandException(
-          ExitCode.USAGE,
+      throw CommandException.usage(
           "%s and %s name the same key. Remove one of them."
               .formatted(listing.files().get(keyOf(name)), path));
     }
@@ -149,8 +146,7 @@ public record KeyDirectory(Path root, VarveKey prefix) {
   private VarveKey keyOf(Path file) {
     String name = file.toString().replace(File.separatorChar, '/');
     if (name.indexOf('\uFFFD') >= 0) {
-      throw new CommandException(
-          ExitCode.USAGE,
+      throw CommandException.usage(
           "The name of "
               + root.resolve(file)
               + " is not valid text in the character set of this shell. Set LC_ALL=C.UTF-8.");
@@ -177,8 +173,7 @@ public record KeyDirectory(Path root, VarveKey prefix) {
     Files.createDirectories(root);
     Collection<Path> old = list().files().values();
     if (!old.isEmpty() && !replaces) {
-      throw new CommandException(
-          ExitCode.USAGE,
+      throw CommandException.usage(
           "%s is not empty. To replace its files, and to delete the files that have no key, add --force."
               .formatted(root));
     }
@@ -192,8 +187,7 @@ public record KeyDirectory(Path root, VarveKey prefix) {
       }
       SortedMap<VarveKey, Path> files = draft.list().files();
       if (!files.keySet().equals(written)) {
-        throw new CommandException(
-            ExitCode.USAGE,
+        throw CommandException.usage(
             "This file system does not tell all keys apart. Export to a .ndjson file instead.");
       } else if (files.isEmpty() && !old.isEmpty()) {
         throw new CommandException(

@@ -2,7 +2,6 @@ package io.varve.cli.release;
 
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
-import io.varve.cli.output.ExitCode;
 import io.varve.cli.output.JsonFields;
 import io.varve.cli.output.Secrets;
 import io.varve.client.VarveClient;
@@ -73,8 +72,7 @@ public record Plan(long revision, List<KeyDifference> differences) {
       KeyDifference removed = all.remove(key);
       VarveEntry before = removed == null ? null : removed.before();
       if (Files.size(file.getValue()) > limits.valueBytes() || key.length() > limits.keyBytes()) {
-        throw new CommandException(
-            ExitCode.USAGE,
+        throw CommandException.usage(
             "Nothing was written: %s exceeds the limit of %s bytes for a value, or of %s bytes for a key."
                 .formatted(file.getValue(), limits.valueBytes(), limits.keyBytes()));
       }
@@ -98,31 +96,24 @@ public record Plan(long revision, List<KeyDifference> differences) {
   private static void requireFit(long writes, long bytes, NodeLimits limits) {
     long maxBytes = limits.transactionBytes();
     if (writes >= limits.transactionOperations()) {
-      throw new CommandException(
-          ExitCode.USAGE,
+      throw CommandException.usage(
           "The plan has %s writes, but varve.transaction.max-operations allows %s. %s"
               .formatted(writes, limits.transactionOperations() - 1, TOO_LARGE));
     } else if (bytes > maxBytes
         || (writes > FEW_WRITES && bytes + OVERHEAD_BYTES * writes > maxBytes * 4 / 3)) {
-      throw new CommandException(
-          ExitCode.USAGE,
+      throw CommandException.usage(
           "The plan does not fit into the %s bytes of one commit. %s"
               .formatted(maxBytes, TOO_LARGE));
     }
   }
 
   private static VarveValue valueOf(byte[] bytes, VarveKey key, @Nullable VarveEntry before) {
-    VarveValue plain = VarveValue.of(bytes);
-    Optional<VarveValue> old = Optional.ofNullable(before).map(VarveEntry::value);
-    VarveValue typed =
-        old.flatMap(VarveValue::declaredContentType)
-            .or(
-                () ->
-                    Optional.ofNullable(DocumentSyntax.of(key.toString(), ""))
-                        .map(kind -> "application/" + kind.name().toLowerCase(Locale.ROOT)))
-            .map(plain::as)
-            .orElse(plain);
-    return old.flatMap(VarveValue::expiresAt).map(typed::expiringAt).orElse(typed);
+    DocumentSyntax kind = DocumentSyntax.of(key.toString(), "");
+    String type = kind == null ? null : "application/" + kind.name().toLowerCase(Locale.ROOT);
+    return before == null
+        ? VarveValue.of(bytes, type)
+        : VarveValue.of(bytes, before.value().declaredContentType().orElse(type))
+            .expiringAt(before.value().expiresAt().orElse(null));
   }
 
   public List<VarveOperation> operations() {

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -145,8 +146,7 @@ public final class Rollout {
       return Set.of(writer.author());
     } else if (options.judges.isEmpty()
         || options.judges.stream().anyMatch(judge -> !judge.contains(":"))) {
-      throw new CommandException(
-          ExitCode.USAGE,
+      throw CommandException.usage(
           "Nothing was written. Any reader can send a report, so name the callers whose reports"
               + " count, as in --judge token:accounts. Reporting now: "
               + (reporting.isEmpty() ? "none" : String.join(", ", reporting))
@@ -213,15 +213,18 @@ public final class Rollout {
 
   private Tally await(Change change, Duration timeout) throws InterruptedException {
     Map<String, Long> lastChanges = new HashMap<>();
+    Function<String, Long> lastChangeOfPrefix =
+        prefix ->
+            scope
+                .intersection(VarveScan.prefix(prefix))
+                .map(range -> lastChange(range, change.revision))
+                .orElse(0L);
     var tally =
         new Tally(
             judges,
             report ->
                 report.prefixes().stream()
-                    .mapToLong(
-                        prefix ->
-                            lastChanges.computeIfAbsent(
-                                prefix, _ -> lastChange(prefix, change.revision)))
+                    .mapToLong(prefix -> lastChanges.computeIfAbsent(prefix, lastChangeOfPrefix))
                     .filter(revision -> !change.isNew || revision == change.revision)
                     .max());
     long startNanos = System.nanoTime();
@@ -245,17 +248,7 @@ public final class Rollout {
     }
   }
 
-  /**
-   * Returns the last revision up to {@code newest} that has changed a key of the scope with this
-   * prefix, or 0.
-   */
-  private long lastChange(String prefix, long newest) {
-    return scope
-        .intersection(VarveScan.prefix(prefix))
-        .map(range -> lastChange(range, newest))
-        .orElse(0L);
-  }
-
+  /** Returns the last revision up to {@code newest} that has changed a key of the range, or 0. */
   private long lastChange(VarveScan range, long newest) {
     return client
         .logWithRenewals(range.pageSize(2))

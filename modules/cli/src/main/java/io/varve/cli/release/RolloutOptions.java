@@ -1,7 +1,6 @@
 package io.varve.cli.release;
 
 import io.varve.cli.output.CommandException;
-import io.varve.cli.output.ExitCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,10 +50,9 @@ public final class RolloutOptions {
   public boolean check() {
     boolean isJudged = waits || check != null;
     if (!isJudged && (reverts || movedTag != null)) {
-      throw new CommandException(
-          ExitCode.USAGE, "--revert-if-rejected and --move-tag need --wait or --check.");
+      throw CommandException.usage("--revert-if-rejected and --move-tag need --wait or --check.");
     } else if (!waits && !judges.isEmpty()) {
-      throw new CommandException(ExitCode.USAGE, "--judge needs --wait.");
+      throw CommandException.usage("--judge needs --wait.");
     }
     return isJudged;
   }

@@ -127,11 +127,9 @@ final class Tally {
             count(answer) + " " + answer.verb + (details.isEmpty() ? "" : " (" + details + ")"));
       }
     }
-    absentJudges()
-        .forEach(
-            judge ->
-                parts.add(
-                    "no report from " + (judge.equals("anonymous") ? "any instance" : judge)));
+    for (String judge : absentJudges()) {
+      parts.add("no report from " + (judge.equals("anonymous") ? "any instance" : judge));
+    }
     if (!isComplete && count(Answer.REJECTED) == 0) {
       parts.add("reports may be missing");
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CsvEntriesTest {
   private static CsvEntries open(String file) throws IOException {
     return new CsvEntries(
-        new StringReader(file), new SkippedEntries(100, 100), new EndMarkValidator(true));
+        new StringReader(file), new SkippedEntries(100, 100, false), new EndMarkValidator(true));
   }
 
   @Test

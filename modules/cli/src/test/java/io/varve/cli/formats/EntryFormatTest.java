@@ -86,7 +86,7 @@ final class EntryFormatTest {
 
   private static List<VarveOperation.Put> read(EntryFormat format, String file) throws IOException {
     var text = new TextReader(new ByteArrayInputStream(file.getBytes(UTF_8)), "file");
-    return format.read(text, new SkippedEntries(100, 100), true).stream().toList();
+    return format.read(text, new SkippedEntries(100, 100, false), true).stream().toList();
   }
 
   @ParameterizedTest(name = "seed={0}")

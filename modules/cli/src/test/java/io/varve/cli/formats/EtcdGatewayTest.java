@@ -34,7 +34,7 @@ final class EtcdGatewayTest {
   private static final String LAST = "{\"kvs\":[{\"key\":\"Yw==\"}]}";
 
   private final List<String> asked = new CopyOnWriteArrayList<>();
-  private final SkippedEntries skipped = new SkippedEntries(100, 100);
+  private final SkippedEntries skipped = new SkippedEntries(100, 100, false);
 
   private void respond(HttpExchange exchange) throws IOException {
     String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
