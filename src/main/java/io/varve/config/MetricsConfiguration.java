@@ -60,14 +60,6 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 })
 final class MetricsConfiguration {
   static final String SCHEDULER = "metricsScheduler";
-  private static final Duration ENGINE_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration RATES_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration CHECKPOINTS_INTERVAL = Duration.ofSeconds(10);
-  private static final Duration CERTIFICATES_INTERVAL = Duration.ofSeconds(10);
-  private static final Duration RETENTION_INTERVAL = Duration.ofSeconds(10);
-  private static final Duration TABLES_INTERVAL = Duration.ofSeconds(10);
-
-  private static final Duration QUEUES_INTERVAL = Duration.ofSeconds(5);
 
   @Bean
   SlowTransactionLog slowTransactionLog() {
@@ -86,26 +78,17 @@ final class MetricsConfiguration {
       CheckpointProperties checkpoint,
       MeterRegistry registry,
       StoreClock clock) {
-    return new JobMeters(
-        Map.of(
-            "flush",
-            intervals.flush(),
-            "prune",
-            intervals.prune(),
-            "expire",
-            intervals.expire(),
-            "monitor",
-            intervals.monitor(),
-            "checkpoint",
-            checkpoint.interval(),
-            "scrub",
-            ScrubJob.TICK,
-            "erase",
-            Duration.ZERO, // a run may rightly take hours, so it is never overdue
-            "compact",
-            Duration.ZERO),
-        registry,
-        clock.system());
+    Map<String, Duration> byJob =
+        Map.ofEntries(
+            Map.entry("flush", intervals.flush()),
+            Map.entry("prune", intervals.prune()),
+            Map.entry("expire", intervals.expire()),
+            Map.entry("monitor", intervals.monitor()),
+            Map.entry("checkpoint", checkpoint.interval()),
+            Map.entry("scrub", ScrubJob.TICK),
+            Map.entry("erase", Duration.ZERO), // it may rightly take hours, so it is never overdue
+            Map.entry("compact", Duration.ZERO));
+    return new JobMeters(byJob, registry, clock.system());
   }
 
   @Bean
@@ -146,10 +129,8 @@ final class MetricsConfiguration {
   MeterBinder processMeters(
       MemoryBudget memory, StoreProperties store, CheckpointSettings settings) {
     return new ProcessMeters(
-        new ProcessMeters.Versions(
-            settings.varveVersion(),
-            Runtime.version().toString(),
-            RocksDbStorageService.engineVersion()),
+        settings.varveVersion(),
+        RocksDbStorageService.engineVersion(),
         memory.parts(store.cache().maxBytes().toBytes()),
         memory.limitBytes());
   }
@@ -169,13 +150,14 @@ final class MetricsConfiguration {
       QueueMeters queues,
       @Qualifier(SCHEDULER) ThreadPoolTaskScheduler scheduler) {
     return _ -> {
-      var _ = scheduler.scheduleWithFixedDelay(engine::refresh, ENGINE_INTERVAL);
-      var _ = scheduler.scheduleAtFixedRate(recent::tick, RATES_INTERVAL);
-      var _ = scheduler.scheduleWithFixedDelay(readings::refreshCheckpoints, CHECKPOINTS_INTERVAL);
-      var _ = scheduler.scheduleWithFixedDelay(readings::refreshRetention, RETENTION_INTERVAL);
-      var _ = scheduler.scheduleWithFixedDelay(certificates::read, CERTIFICATES_INTERVAL);
-      var _ = scheduler.scheduleWithFixedDelay(tables::warnOfFullTables, TABLES_INTERVAL);
-      var _ = scheduler.scheduleWithFixedDelay(queues::refresh, QUEUES_INTERVAL);
+      var _ = scheduler.scheduleWithFixedDelay(engine::refresh, Duration.ofSeconds(1));
+      var _ = scheduler.scheduleAtFixedRate(recent::tick, Duration.ofSeconds(1));
+      var _ =
+          scheduler.scheduleWithFixedDelay(readings::refreshCheckpoints, Duration.ofSeconds(10));
+      var _ = scheduler.scheduleWithFixedDelay(readings::refreshRetention, Duration.ofSeconds(10));
+      var _ = scheduler.scheduleWithFixedDelay(certificates::read, Duration.ofSeconds(10));
+      var _ = scheduler.scheduleWithFixedDelay(tables::warnOfFullTables, Duration.ofSeconds(10));
+      var _ = scheduler.scheduleWithFixedDelay(queues::refresh, Duration.ofSeconds(5));
     };
   }
 }

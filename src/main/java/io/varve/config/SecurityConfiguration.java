@@ -14,7 +14,6 @@ import io.varve.security.AccessSettingsReader;
 import io.varve.security.AuditLogFile;
 import io.varve.security.AuthenticationMode;
 import io.varve.security.CertificateAuthenticator;
-import io.varve.security.IssuerMonitor;
 import io.varve.security.SecurityProperties;
 import io.varve.security.SecurityProperties.Mode;
 import io.varve.security.TokenAuthenticator;
@@ -54,7 +53,7 @@ import org.springframework.core.env.Environment;
   LimitsProperties.class,
   ManagementServerProperties.class
 })
-@Import({IssuerMonitor.class, TrustedIssuers.class})
+@Import(TrustedIssuers.class)
 public final class SecurityConfiguration {
   private static final Logger log = LoggerFactory.getLogger(SecurityConfiguration.class);
 
@@ -134,9 +133,8 @@ public final class SecurityConfiguration {
   }
 
   @Bean
-  ApplicationRunner clusterPortCheck(AccessRules rules, ObjectProvider<ClusterSettings> cluster) {
+  ApplicationRunner clusterPortCheck(AccessRules rules, @Nullable ClusterSettings member) {
     return _ -> {
-      ClusterSettings member = cluster.getIfAvailable();
       if (member != null && member.tls() == null && rules.security().mode() != Mode.NONE) {
         log.warn(
             "Access: the cluster port {} has no TLS, so every client that reaches it can read and"
@@ -160,12 +158,10 @@ public final class SecurityConfiguration {
     rules.checkCertificates(
         asksForCertificates(server.getSsl()),
         environment.getProperty("varve.cluster.enabled", Boolean.class, false));
-    return switch (rules.security().mode()) {
-      case NONE -> AuthenticationMode.NOT_NEEDED;
-      case TOKEN, JWT ->
-          new AuthenticationMode(
-              issuers.after(tokens), new CertificateAuthenticator(tokens, rules));
-    };
+    return rules.security().mode() == Mode.NONE
+        ? AuthenticationMode.NOT_NEEDED
+        : new AuthenticationMode(
+            issuers.after(tokens), new CertificateAuthenticator(tokens, rules));
   }
 
   private static void requireTruststore(
@@ -188,20 +184,11 @@ public final class SecurityConfiguration {
     listeners.add(
         new Listener("server.address", server.getAddress(), Ssl.isEnabled(server.getSsl())));
     if (type == ManagementPortType.DIFFERENT) {
-
+      // Without its own SSL settings, the Actuator uses those of the main server.
+      Ssl ssl = management.getSsl() == null ? server.getSsl() : management.getSsl();
       listeners.add(
-          new Listener(
-              "management.server.address",
-              management.getAddress(),
-              isEncrypted(management, server)));
+          new Listener("management.server.address", management.getAddress(), Ssl.isEnabled(ssl)));
     }
     return listeners;
-  }
-
-  /** Whether the Actuator uses TLS. Without its own SSL settings, it uses the main server's. */
-  private static boolean isEncrypted(
-      ManagementServerProperties management, ServerProperties server) {
-    Ssl own = management.getSsl();
-    return Ssl.isEnabled(own == null ? server.getSsl() : own);
   }
 }

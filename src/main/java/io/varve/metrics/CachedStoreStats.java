@@ -5,7 +5,6 @@ import io.varve.checkpoint.CheckpointManifest;
 import io.varve.checkpoint.CheckpointService;
 import io.varve.model.api.StoreException;
 import io.varve.model.history.RetentionStatus;
-import io.varve.mvcc.read.KeyCounter;
 import io.varve.store.StoreManager;
 import java.util.List;
 import java.util.Objects;
@@ -49,12 +48,6 @@ public final class CachedStoreStats {
     checkpointCount = found.size();
     newest =
         found.stream().map(Checkpoint::manifest).filter(Objects::nonNull).findFirst().orElse(null);
-  }
-
-  /** Returns the number of flushed keys, or NaN if an older store is only being read. */
-  double keys() {
-    KeyCounter.Result counted = sessions.latest().store().keyCounter().flushed();
-    return counted.revision() == null ? Double.NaN : counted.keys();
   }
 
   int checkpointCount() {

@@ -1,6 +1,5 @@
 package io.varve.metrics;
 
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.evm.Chain;
@@ -29,15 +28,14 @@ public final class ChainGauges implements MeterBinder {
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    Gauge.builder("varve.evm.block.number", () -> head)
-        .description("Number of the newest block")
-        .register(registry);
-    Gauge.builder("varve.evm.mempool.transactions", () -> mempoolCount)
-        .description("Transactions in the mempool, waiting for a block or an earlier nonce")
-        .register(registry);
-    Gauge.builder("varve.evm.mempool", () -> mempoolBytes)
-        .baseUnit("bytes")
-        .description("Encoded size of the transactions in the mempool")
-        .register(registry);
+    var meters = new Meters(registry);
+    meters.gauge("varve.evm.block.number", "Number of the newest block", () -> head);
+    meters.gauge(
+        "varve.evm.mempool.transactions",
+        "Transactions in the mempool, waiting for a block or an earlier nonce",
+        () -> mempoolCount);
+    Meters bytes = meters.bytes();
+    bytes.gauge(
+        "varve.evm.mempool", "Encoded size of the transactions in the mempool", () -> mempoolBytes);
   }
 }

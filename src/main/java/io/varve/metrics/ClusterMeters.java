@@ -1,7 +1,7 @@
 package io.varve.metrics;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
+import static io.varve.metrics.Meters.MS_PER_SECOND;
+
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.cluster.ClusterNode;
@@ -9,82 +9,63 @@ import io.varve.cluster.model.ClusterStatus;
 import io.varve.cluster.model.ClusterStatus.MemberStatus;
 import io.varve.cluster.model.MemberState;
 import java.util.Objects;
-import java.util.function.ToDoubleFunction;
 
 /** Meters of the cluster of this node, as far as the node knows its state. */
 public record ClusterMeters(ClusterNode node) implements MeterBinder {
-  private static final double MS_PER_SECOND = 1000;
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    gauge("varve.cluster.members", cluster -> cluster.members().size())
-        .description("Members of the cluster; 0 if this node is not a member")
-        .register(registry);
-    gauge("varve.cluster.has.leader", cluster -> cluster.leader() == null ? 0 : 1)
-        .description("1 if this node knows the leader")
-        .register(registry);
-    Gauge.builder("varve.cluster.leading", node, self -> self.isLeader() ? 1 : 0)
-        .description("1 if this node is the leader")
-        .register(registry);
-    gauge("varve.cluster.term", ClusterStatus::term)
-        .description("The current Raft term")
-        .register(registry);
-    gauge("varve.cluster.lag", cluster -> cluster.lagMs() / MS_PER_SECOND)
-        .baseUnit("seconds")
-        .description(
-            "Upper bound on how far the state of this node is behind the leader; 0 on"
-                + " the leader")
-        .register(registry);
-    gauge("varve.cluster.reachable", ClusterMeters::reachable)
-        .description(
-            "Members that responded to the leader in the last 2 s, including the"
-                + " leader; 0 on followers")
-        .register(registry);
-    gauge("varve.cluster.missing", ClusterMeters::missingEntries)
-        .description("Raft log entries that the slowest member lacks; 0 on followers")
-        .register(registry);
-    Gauge.builder("varve.cluster.failover.problems", node, ClusterMeters::failoverProblems)
-        .description(
-            "Problems that would keep the cluster from surviving a failover; 0 while"
-                + " this node is not ready")
-        .register(registry);
-    bindStalls(registry);
-    bindRepairs(registry);
-  }
-
-  private void bindStalls(MeterRegistry registry) {
-    gauge("varve.cluster.stalled", cluster -> cluster.state() == MemberState.STALLED ? 1 : 0)
-        .description("1 if this node could not commit as the leader and has not caught up since")
-        .register(registry);
-    FunctionCounter.builder("varve.cluster.stalls", node, ClusterNode::stalls)
-        .description("Times that this node could not commit as the leader")
-        .register(registry);
-  }
-
-  private void bindRepairs(MeterRegistry registry) {
-    Gauge.builder("varve.cluster.repairing", node, self -> self.needsRepair() ? 1 : 0)
-        .description("1 while this node needs or installs a copy of the store from another node")
-        .register(registry);
-    FunctionCounter.builder("varve.cluster.repairs", node, ClusterNode::repairs)
-        .description("Repairs that this node started because its store had diverged or was corrupt")
-        .register(registry);
-    Gauge.builder(
-            "varve.cluster.comparison.undecided",
-            node,
-            self -> self.isComparisonUndecided() ? 1 : 0)
-        .description(
-            "1 if no majority of the nodes had the same digest in the last comparison"
-                + " of their stores")
-        .register(registry);
-  }
-
-  private Gauge.Builder<ClusterNode> gauge(String name, ToDoubleFunction<ClusterStatus> value) {
-    return Gauge.builder(name, node, self -> value.applyAsDouble(self.status()));
-  }
-
-  /** Returns 0 unless the node is ready, so a node outside of the cluster raises no alert. */
-  private static double failoverProblems(ClusterNode node) {
-    return node.isReady() ? node.failoverProblems().size() : 0;
+    var meters = new Meters(registry);
+    meters.gauge(
+        "varve.cluster.members",
+        "Members of the cluster; 0 if this node is not a member",
+        () -> node.status().members().size());
+    meters.flag(
+        "varve.cluster.has.leader",
+        "1 if this node knows the leader",
+        () -> node.status().leader() != null);
+    meters.flag("varve.cluster.leading", "1 if this node is the leader", node::isLeader);
+    meters.gauge("varve.cluster.term", "The current Raft term", () -> node.status().term());
+    Meters seconds = meters.seconds();
+    seconds.gauge(
+        "varve.cluster.lag",
+        "Upper bound on how far the state of this node is behind the leader; 0 on the leader",
+        () -> node.status().lagMs() / MS_PER_SECOND);
+    meters.gauge(
+        "varve.cluster.reachable",
+        "Members that responded to the leader in the last 2 s, including the leader; 0 on"
+            + " followers",
+        () -> reachable(node.status()));
+    meters.gauge(
+        "varve.cluster.missing",
+        "Raft log entries that the slowest member lacks; 0 on followers",
+        () -> missingEntries(node.status()));
+    // A node outside of the cluster must raise no alert.
+    meters.gauge(
+        "varve.cluster.failover.problems",
+        "Problems that would keep the cluster from surviving a failover; 0 while"
+            + " this node is not ready",
+        () -> node.isReady() ? node.failoverProblems().size() : 0);
+    meters.flag(
+        "varve.cluster.stalled",
+        "1 if this node could not commit as the leader and has not caught up since",
+        () -> node.status().state() == MemberState.STALLED);
+    meters.counter(
+        "varve.cluster.stalls",
+        "Times that this node could not commit as the leader",
+        node::stalls);
+    meters.flag(
+        "varve.cluster.repairing",
+        "1 while this node needs or installs a copy of the store from another node",
+        node::needsRepair);
+    meters.counter(
+        "varve.cluster.repairs",
+        "Repairs that this node started because its store had diverged or was corrupt",
+        node::repairs);
+    meters.flag(
+        "varve.cluster.comparison.undecided",
+        "1 if no majority of the nodes had the same digest in the last comparison of their stores",
+        node::isComparisonUndecided);
   }
 
   private static double reachable(ClusterStatus cluster) {

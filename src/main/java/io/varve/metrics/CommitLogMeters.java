@@ -22,26 +22,23 @@ public final class CommitLogMeters implements MvccListener {
 
   public CommitLogMeters(MvccListener next, MeterRegistry registry) {
     this.next = next;
-    this.written =
-        Counter.builder("varve.wal")
-            .baseUnit("bytes")
-            .description("Bytes written to the commit log")
-            .register(registry);
-    this.syncs =
-        Timer.builder("varve.wal.sync.duration")
-            .description("Time to write and sync a batch of the commit log")
-            .serviceLevelObjectives(HistogramBounds.ofPhases())
-            .register(registry);
-    this.batchCommits =
-        DistributionSummary.builder("varve.commit.batch.size")
-            .description("Commits per batch of the commit log")
-            .serviceLevelObjectives(HistogramBounds.ofCounts())
-            .register(registry);
-    this.batchBytes =
-        DistributionSummary.builder("varve.commit.batch.bytes")
-            .description("Bytes per batch of the commit log")
-            .serviceLevelObjectives(HistogramBounds.ofBytes())
-            .register(registry);
+    var meters = new Meters(registry);
+    written = meters.bytes().counter("varve.wal", "Bytes written to the commit log");
+    syncs =
+        meters.timer(
+            "varve.wal.sync.duration",
+            "Time to write and sync a batch of the commit log",
+            HistogramBounds.ofPhases());
+    batchCommits =
+        meters.summary(
+            "varve.commit.batch.size",
+            "Commits per batch of the commit log",
+            HistogramBounds.ofCounts());
+    batchBytes =
+        meters.summary(
+            "varve.commit.batch.bytes",
+            "Bytes per batch of the commit log",
+            HistogramBounds.ofBytes());
   }
 
   @Override

@@ -17,28 +17,27 @@ public final class EvmMeters implements ChainListener {
   private final Counter gas;
 
   public EvmMeters(MeterRegistry registry) {
+    var meters = new Meters(registry);
     execution =
-        Timer.builder("varve.evm.block.execution")
-            .description("Time to execute the transactions of a block, without its commit")
-            .serviceLevelObjectives(HistogramBounds.ofPhases())
-            .register(registry);
-    succeeded = transactions("succeeded", registry);
-    failed = transactions("failed", registry);
-    refused = transactions("refused", registry);
+        meters.timer(
+            "varve.evm.block.execution",
+            "Time to execute the transactions of a block, without its commit",
+            HistogramBounds.ofPhases());
+    succeeded = transactions(meters.tag("outcome", "succeeded"));
+    failed = transactions(meters.tag("outcome", "failed"));
+    refused = transactions(meters.tag("outcome", "refused"));
     reexecuted =
-        Counter.builder("varve.evm.reexecutions")
-            .description("Transactions re-executed after a conflict in parallel execution")
-            .register(registry);
-    gas = Counter.builder("varve.evm.gas").description("Gas used by blocks").register(registry);
+        meters.counter(
+            "varve.evm.reexecutions",
+            "Transactions re-executed after a conflict in parallel execution");
+    gas = meters.counter("varve.evm.gas", "Gas used by blocks");
   }
 
-  private static Counter transactions(String outcome, MeterRegistry registry) {
-    return Counter.builder("varve.evm.transactions")
-        .tag("outcome", outcome)
-        .description(
-            "Transactions of the chain, by outcome; a failed transaction is in a"
-                + " block, and a refused transaction is not")
-        .register(registry);
+  private static Counter transactions(Meters ofOutcome) {
+    return ofOutcome.counter(
+        "varve.evm.transactions",
+        "Transactions of the chain, by outcome; a failed transaction is in a"
+            + " block, and a refused transaction is not");
   }
 
   @Override

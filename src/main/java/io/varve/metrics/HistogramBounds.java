@@ -2,63 +2,27 @@ package io.varve.metrics;
 
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.stream.LongStream;
 
 /** The bucket bounds that histograms of the same kind share, so that they are comparable. */
 final class HistogramBounds {
-  private static final long MICROS_PER_MS = 1000;
-
   private HistogramBounds() {}
 
   /** Bounds for requests, transactions and their waits: half a millisecond to ten seconds. */
   static Duration[] ofRequests() {
-    return micros(
-        500,
-        1_000,
-        2_500,
-        5_000,
-        10_000,
-        25_000,
-        50_000,
-        100_000,
-        250_000,
-        500_000,
-        1_000_000,
-        2_500_000,
-        5_000_000,
-        10_000_000);
+    return millis(0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000);
   }
 
   /**
    * Bounds for phases of a commit, most of which are far shorter: ten microseconds to ten seconds.
    */
   static Duration[] ofPhases() {
-    return micros(
-        10,
-        50,
-        100,
-        250,
-        500,
-        1_000,
-        2_500,
-        5_000,
-        10_000,
-        25_000,
-        50_000,
-        100_000,
-        250_000,
-        500_000,
-        1_000_000,
-        2_500_000,
-        10_000_000);
+    return millis(
+        0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 10_000);
   }
 
   /** Bounds for jobs: a millisecond to an hour. */
   static Duration[] ofJobs() {
-    return micros(
-        LongStream.of(1, 10, 100, 500, 1_000, 5_000, 15_000, 60_000, 300_000, 900_000, 3_600_000)
-            .map(ms -> ms * MICROS_PER_MS)
-            .toArray());
+    return millis(1, 10, 100, 500, 1_000, 5_000, 15_000, 60_000, 300_000, 900_000, 3_600_000);
   }
 
   /** Bounds for counts, up to the maximum size of a transaction or a batch. */
@@ -73,9 +37,9 @@ final class HistogramBounds {
     };
   }
 
-  private static Duration[] micros(long... bounds) {
+  private static Duration[] millis(double... bounds) {
     return Arrays.stream(bounds)
-        .mapToObj(bound -> Duration.ofNanos(bound * MICROS_PER_MS))
+        .mapToObj(ms -> Duration.ofNanos(Math.round(ms * 1e6)))
         .toArray(Duration[]::new);
   }
 }

@@ -1,7 +1,8 @@
 package io.varve.metrics;
 
+import static io.varve.metrics.Meters.MS_PER_SECOND;
+
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.varve.jobs.JobListener;
@@ -14,12 +15,11 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Counts and times the runs of jobs. Thread-safe. */
 public final class JobMeters implements JobListener {
-  private static final double MS_PER_SECOND = 1000;
 
   private final InstantSource clock;
-  private final Map<String, Meters> meters = new HashMap<>();
+  private final Map<String, Job> meters = new HashMap<>();
 
-  private record Meters(
+  private record Job(
       Counter ok,
       Counter failed,
       Counter skipped,
@@ -35,66 +35,47 @@ public final class JobMeters implements JobListener {
    */
   public JobMeters(Map<String, Duration> intervals, MeterRegistry registry, InstantSource clock) {
     this.clock = clock;
-    intervals.forEach((job, interval) -> meters.put(job, register(job, interval, registry)));
+    var all = new Meters(registry);
+    intervals.forEach((job, interval) -> meters.put(job, register(all.tag("job", job), interval)));
   }
 
-  private Meters register(String job, Duration interval, MeterRegistry registry) {
-    Meters created =
-        new Meters(
-            runs(job, "ok", registry),
-            runs(job, "failed", registry),
-            runs(job, "skipped", registry),
-            Timer.builder("varve.job.duration")
-                .tag("job", job)
-                .description("Duration of the runs of a job")
-                .serviceLevelObjectives(HistogramBounds.ofJobs())
-                .register(registry),
+  private Job register(Meters ofJob, Duration interval) {
+    var job =
+        new Job(
+            runs(ofJob, "ok"),
+            runs(ofJob, "failed"),
+            runs(ofJob, "skipped"),
+            ofJob.timer(
+                "varve.job.duration", "Duration of the runs of a job", HistogramBounds.ofJobs()),
             new AtomicInteger(),
             new AtomicInteger(),
             new AtomicLong(clock.millis()));
-    gauge(job, "varve.job.running", created.running, registry, "1 while the job is running");
-    gauge(
-        job,
+    ofJob.gauge("varve.job.running", "1 while the job is running", job.running::get);
+    ofJob.gauge(
         "varve.job.consecutive.failures",
-        created.consecutiveFailures,
-        registry,
-        "Failed runs since the last success");
-    Gauge.builder(
-            "varve.job.last.success.timestamp", () -> created.lastSuccessMs.get() / MS_PER_SECOND)
-        .baseUnit("seconds")
-        .tag("job", job)
-        .description(
-            "When the job last succeeded or had nothing to do; the start of the"
-                + " process if neither has happened yet")
-        .register(registry);
-    Gauge.builder("varve.job.interval", () -> interval.toMillis() / MS_PER_SECOND)
-        .baseUnit("seconds")
-        .tag("job", job)
-        .description("Interval between runs; 0 for a job without a schedule")
-        .register(registry);
-    return created;
+        "Failed runs since the last success",
+        job.consecutiveFailures::get);
+    Meters seconds = ofJob.seconds();
+    seconds.gauge(
+        "varve.job.last.success.timestamp",
+        "When the job last succeeded or had nothing to do; the start of the"
+            + " process if neither has happened yet",
+        () -> job.lastSuccessMs.get() / MS_PER_SECOND);
+    seconds.gauge(
+        "varve.job.interval",
+        "Interval between runs; 0 for a job without a schedule",
+        () -> interval.toMillis() / MS_PER_SECOND);
+    return job;
   }
 
-  private static Counter runs(String job, String result, MeterRegistry registry) {
-    return Counter.builder("varve.job.runs")
-        .tag("job", job)
-        .tag("result", result)
-        .description(
-            "Runs of the job, by result; a run is skipped if the previous run has not"
-                + " finished")
-        .register(registry);
+  private static Counter runs(Meters ofJob, String result) {
+    String help =
+        "Runs of the job, by result; a run is skipped if the previous run has not finished";
+    return ofJob.tag("result", result).counter("varve.job.runs", help);
   }
 
-  private static void gauge(
-      String job, String name, AtomicInteger value, MeterRegistry registry, String description) {
-    Gauge.builder(name, value, AtomicInteger::get)
-        .tag("job", job)
-        .description(description)
-        .register(registry);
-  }
-
-  private Meters of(String job) {
-    Meters found = meters.get(job);
+  private Job of(String job) {
+    Job found = meters.get(job);
     if (found == null) {
       throw new IllegalArgumentException("There are no meters for the job " + job + ".");
     }
@@ -108,7 +89,7 @@ public final class JobMeters implements JobListener {
 
   @Override
   public void ended(String job, Duration took, boolean ok) {
-    Meters ofJob = of(job);
+    Job ofJob = of(job);
     ofJob.running.set(0);
     ofJob.duration.record(took);
     if (ok) {
@@ -125,7 +106,7 @@ public final class JobMeters implements JobListener {
     recordSuccess(of(job));
   }
 
-  private void recordSuccess(Meters ofJob) {
+  private void recordSuccess(Job ofJob) {
     ofJob.consecutiveFailures.set(0);
     ofJob.lastSuccessMs.set(clock.millis());
   }

@@ -1,7 +1,7 @@
 package io.varve.metrics;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
+import static io.varve.metrics.Meters.MS_PER_SECOND;
+
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.checkpoint.CheckpointManifest;
@@ -10,7 +10,6 @@ import io.varve.jobs.FlushJob;
 import io.varve.jobs.PruneJob;
 import io.varve.mvcc.flush.FlushResult;
 import io.varve.mvcc.prune.PruneResult;
-import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /**
@@ -20,70 +19,49 @@ import java.util.function.ToLongFunction;
 public record MaintenanceMeters(
     FlushJob flush, PruneJob prune, CheckpointService checkpoints, CachedStoreStats readings)
     implements MeterBinder {
-  private static final String BYTES = "bytes";
-  private static final double MS_PER_SECOND = 1000;
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    bindJobs(registry);
-    bindCheckpoints(registry);
+    var meters = new Meters(registry);
+    Meters bytes = meters.bytes();
+    flushed(bytes, "varve.flush", "Bytes of keys and values written", FlushResult::bytes);
+    flushed(meters, "varve.flush.keys", "Keys written", FlushResult::keys);
+    flushed(meters, "varve.flush.versions", "Versions written", FlushResult::versions);
+    flushed(meters, "varve.flush.collapsed", "Obsolete versions dropped", FlushResult::collapsed);
+    pruned(bytes, "varve.prune", "Bytes of keys and values removed", PruneResult::bytes);
+    pruned(meters, "varve.prune.keys", "Keys examined", PruneResult::keys);
+    pruned(
+        meters, "varve.prune.versions", "Versions and tombstones removed", PruneResult::versions);
+
+    meters.gauge(
+        "varve.checkpoints",
+        "Number of checkpoints, including corrupt checkpoints",
+        readings::checkpointCount);
+    bytes.gauge(
+        "varve.checkpoint",
+        "Size of the newest checkpoint; 0 if there is none",
+        () -> newest(CheckpointManifest::bytes));
+    Meters seconds = meters.seconds();
+    seconds.gauge(
+        "varve.checkpoint.last.success.timestamp",
+        "When the newest checkpoint was started; 0 if there is none",
+        () -> newest(manifest -> manifest.createdAt().toEpochMilli()) / MS_PER_SECOND);
+    meters.counter(
+        "varve.checkpoint.verify.failures",
+        "Verifications that found a checkpoint corrupt",
+        checkpoints::verifyFailures);
   }
 
-  private void bindJobs(MeterRegistry registry) {
-    flushed("varve.flush", FlushResult::bytes, "Bytes of keys and values written")
-        .baseUnit(BYTES)
-        .register(registry);
-    flushed("varve.flush.keys", FlushResult::keys, "Keys written").register(registry);
-    flushed("varve.flush.versions", FlushResult::versions, "Versions written").register(registry);
-    flushed("varve.flush.collapsed", FlushResult::collapsed, "Obsolete versions dropped")
-        .register(registry);
-    pruned("varve.prune", PruneResult::bytes, "Bytes of keys and values removed")
-        .baseUnit(BYTES)
-        .register(registry);
-    pruned("varve.prune.keys", PruneResult::keys, "Keys examined").register(registry);
-    pruned("varve.prune.versions", PruneResult::versions, "Versions and tombstones removed")
-        .register(registry);
+  private void flushed(Meters meters, String name, String what, ToLongFunction<FlushResult> value) {
+    meters.counter(name, what + " by flushes", () -> value.applyAsLong(flush.stats().work()));
   }
 
-  private FunctionCounter.Builder<FlushJob> flushed(
-      String name, ToLongFunction<FlushResult> value, String description) {
-    return FunctionCounter.builder(name, flush, job -> value.applyAsLong(job.stats().work()))
-        .description(description + " by flushes");
+  private void pruned(Meters meters, String name, String what, ToLongFunction<PruneResult> value) {
+    meters.counter(name, what + " by prunes", () -> value.applyAsLong(prune.stats().work()));
   }
 
-  private FunctionCounter.Builder<PruneJob> pruned(
-      String name, ToLongFunction<PruneResult> value, String description) {
-    return FunctionCounter.builder(name, prune, job -> value.applyAsLong(job.stats().work()))
-        .description(description + " by prunes");
-  }
-
-  private void bindCheckpoints(MeterRegistry registry) {
-    Gauge.builder("varve.checkpoints", readings, CachedStoreStats::checkpointCount)
-        .description("Number of checkpoints, including corrupt checkpoints")
-        .register(registry);
-    newest("varve.checkpoint", CheckpointManifest::bytes)
-        .baseUnit(BYTES)
-        .description("Size of the newest checkpoint; 0 if there is none")
-        .register(registry);
-    newest(
-            "varve.checkpoint.last.success.timestamp",
-            manifest -> manifest.createdAt().toEpochMilli() / MS_PER_SECOND)
-        .baseUnit("seconds")
-        .description("When the newest checkpoint was started; 0 if there is none")
-        .register(registry);
-    FunctionCounter.builder(
-            "varve.checkpoint.verify.failures", checkpoints, CheckpointService::verifyFailures)
-        .description("Verifications that found a checkpoint corrupt")
-        .register(registry);
-  }
-
-  private Gauge.Builder<?> newest(String name, ToDoubleFunction<CheckpointManifest> value) {
-    return Gauge.builder(
-        name,
-        readings,
-        source -> {
-          CheckpointManifest newest = source.newestCheckpoint();
-          return newest == null ? 0 : value.applyAsDouble(newest);
-        });
+  private long newest(ToLongFunction<CheckpointManifest> value) {
+    CheckpointManifest newest = readings.newestCheckpoint();
+    return newest == null ? 0 : value.applyAsLong(newest);
   }
 }

@@ -1,22 +1,19 @@
 package io.varve.metrics;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
+import static io.varve.metrics.Meters.MS_PER_SECOND;
+
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.mirror.Mirror;
 import io.varve.mirror.MirrorRegistry;
 import io.varve.mirror.MirrorState;
 import java.util.EnumSet;
-import java.util.Locale;
 import java.util.Set;
-import java.util.function.ToLongFunction;
 
 /**
  * Meters of all mirrors of this store together; {@code GET /v1/admin/mirrors} reports each of them.
  */
 public record MirrorMeters(MirrorRegistry mirrors) implements MeterBinder {
-  private static final double MS_PER_SECOND = 1000;
 
   /** The states that last until an operator resumes the mirror. */
   private static final Set<MirrorState> SUSPENDED =
@@ -24,42 +21,37 @@ public record MirrorMeters(MirrorRegistry mirrors) implements MeterBinder {
 
   @Override
   public void bindTo(MeterRegistry registry) {
+    var meters = new Meters(registry);
     for (MirrorState state : MirrorState.values()) {
-      Gauge.builder("varve.mirrors", mirrors, all -> count(all, state))
-          .tag("state", state.name().toLowerCase(Locale.ROOT))
-          .description("Mirrors of this store, by state")
-          .register(registry);
+      Meters ofState = meters.tag("state", state);
+      ofState.gauge("varve.mirrors", "Mirrors of this store, by state", () -> count(state));
     }
-    Gauge.builder("varve.mirror.lag", mirrors, MirrorMeters::lagSeconds)
-        .baseUnit("seconds")
-        .description(
-            "Largest lag of a mirror behind its source; paused and blocked mirrors"
-                + " are not counted")
-        .register(registry);
-    FunctionCounter.builder("varve.mirror.commits", mirrors, all -> sum(all, Mirror::commits))
-        .description("Commits that mirrors have applied from their sources")
-        .register(registry);
-    FunctionCounter.builder("varve.mirror.changes", mirrors, all -> sum(all, Mirror::changes))
-        .description("Key changes that mirrors have applied from their sources")
-        .register(registry);
+    Meters seconds = meters.seconds();
+    seconds.gauge(
+        "varve.mirror.lag",
+        "Largest lag of a mirror behind its source; paused and blocked mirrors are not counted",
+        () -> lagMs() / MS_PER_SECOND);
+    meters.counter(
+        "varve.mirror.commits",
+        "Commits that mirrors have applied from their sources",
+        () -> mirrors.all().stream().mapToLong(Mirror::commits).sum());
+    meters.counter(
+        "varve.mirror.changes",
+        "Key changes that mirrors have applied from their sources",
+        () -> mirrors.all().stream().mapToLong(Mirror::changes).sum());
   }
 
-  private static long count(MirrorRegistry mirrors, MirrorState state) {
+  private long count(MirrorState state) {
     return state == MirrorState.DISABLED
         ? mirrors.disabled().size()
         : mirrors.all().stream().filter(each -> each.state() == state).count();
   }
 
-  private static long sum(MirrorRegistry mirrors, ToLongFunction<Mirror> value) {
-    return mirrors.all().stream().mapToLong(value).sum();
-  }
-
-  private static double lagSeconds(MirrorRegistry mirrors) {
+  private long lagMs() {
     return mirrors.all().stream()
-            .filter(each -> !SUSPENDED.contains(each.state()))
-            .mapToLong(Mirror::lagMs)
-            .max()
-            .orElse(0)
-        / MS_PER_SECOND;
+        .filter(each -> !SUSPENDED.contains(each.state()))
+        .mapToLong(Mirror::lagMs)
+        .max()
+        .orElse(0);
   }
 }

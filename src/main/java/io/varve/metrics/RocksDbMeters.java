@@ -1,7 +1,5 @@
 package io.varve.metrics;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.model.api.StoreException;
@@ -9,6 +7,7 @@ import io.varve.model.status.EngineTickers;
 import io.varve.model.status.EngineTickers.Lookups;
 import io.varve.model.status.StorageStats;
 import io.varve.storage.StorageService;
+import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RocksDbMeters implements MeterBinder {
   private static final String PREFIX = "varve.rocksdb.";
-  private static final String BYTES = "bytes";
   private static final double MICROS_PER_SECOND = 1e6;
 
   private final StorageService storage;
@@ -45,117 +43,92 @@ public final class RocksDbMeters implements MeterBinder {
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    bindFiles(registry);
-    bindMemory(registry);
-    bindTickers(registry);
+    var meters = new Meters(registry);
+    bindFiles(meters);
+    bindMemory(meters.bytes());
+    hitsAndMisses(meters.tag("type", "data"), EngineTickers::dataBlocks);
+    hitsAndMisses(meters.tag("type", "index"), EngineTickers::indexBlocks);
+    hitsAndMisses(meters.tag("type", "filter"), EngineTickers::filterBlocks);
+    Meters seconds = meters.seconds();
+    seconds.counter(
+        PREFIX + "stall",
+        "Time spent in RocksDB's own write stalls",
+        () -> tickers().stallMicros() / MICROS_PER_SECOND);
   }
 
-  private void bindFiles(MeterRegistry registry) {
+  private void bindFiles(Meters meters) {
     gauge(
-            "l0.files",
-            s -> s.compactions().level0Files(),
-            "Number of SST files at level 0 that contain versions of keys")
-        .register(registry);
+        meters,
+        "l0.files",
+        "Number of SST files at level 0 that contain versions of keys",
+        s -> s.compactions().level0Files());
+    gauge(meters, "running.compactions", "Running compactions", s -> s.compactions().running());
     gauge(
-            "pending.compaction",
-            s -> s.compactions().pendingBytes(),
-            "Estimated bytes that compaction has yet to rewrite")
-        .baseUnit(BYTES)
-        .register(registry);
-    gauge("running.compactions", s -> s.compactions().running(), "Running compactions")
-        .register(registry);
-    gauge("sst", StorageStats::liveSstBytes, "Size of the SST files, live and total")
-        .tag("kind", "live")
-        .baseUnit(BYTES)
-        .register(registry);
-    gauge("sst", StorageStats::totalSstBytes, "Size of the SST files, live and total")
-        .tag("kind", "total")
-        .baseUnit(BYTES)
-        .register(registry);
+        meters,
+        "live.versions",
+        "Live RocksDB versions (sets of SST files)",
+        s -> s.memory().liveVersions());
     gauge(
-            "live.versions",
-            s -> s.memory().liveVersions(),
-            "Live RocksDB versions (sets of SST files)")
-        .register(registry);
-    gauge("background.errors", StorageStats::backgroundErrors, "Background errors of RocksDB")
-        .register(registry);
-    gauge("open.handles", s -> s.memory().openHandles(), "Open native handles").register(registry);
-    counter("compaction", t -> t.compactionReadBytes(), "Bytes read and written by compactions")
-        .tag("dir", "read")
-        .baseUnit(BYTES)
-        .register(registry);
-    counter("compaction", t -> t.compactionWriteBytes(), "Bytes read and written by compactions")
-        .tag("dir", "write")
-        .baseUnit(BYTES)
-        .register(registry);
+        meters,
+        "background.errors",
+        "Background errors of RocksDB",
+        StorageStats::backgroundErrors);
+    gauge(meters, "open.handles", "Open native handles", s -> s.memory().openHandles());
+    Meters bytes = meters.bytes();
+    gauge(
+        bytes,
+        "pending.compaction",
+        "Estimated bytes that compaction has yet to rewrite",
+        s -> s.compactions().pendingBytes());
+    String sst = "Size of the SST files, live and total";
+    gauge(bytes.tag("kind", "live"), "sst", sst, StorageStats::liveSstBytes);
+    gauge(bytes.tag("kind", "total"), "sst", sst, StorageStats::totalSstBytes);
+    compacted(bytes.tag("dir", "read"), () -> tickers().compactionReadBytes());
+    compacted(bytes.tag("dir", "write"), () -> tickers().compactionWriteBytes());
   }
 
-  private void bindMemory(MeterRegistry registry) {
-    gauge("memtable", s -> s.memory().memtableBytes(), "Memory used by RocksDB's own memtables")
-        .baseUnit(BYTES)
-        .register(registry);
+  private static void compacted(Meters ofDirection, DoubleSupplier bytes) {
+    ofDirection.counter(PREFIX + "compaction", "Bytes read and written by compactions", bytes);
+  }
+
+  private void bindMemory(Meters bytes) {
     gauge(
-            "table.readers",
-            s -> s.memory().tableReaderBytes(),
-            "Memory used by table readers outside the block cache")
-        .baseUnit(BYTES)
-        .register(registry);
-    gauge("block.cache.usage", s -> s.memory().blockCacheBytes(), "Memory used by the block cache")
-        .baseUnit(BYTES)
-        .register(registry);
+        bytes,
+        "memtable",
+        "Memory used by RocksDB's own memtables",
+        s -> s.memory().memtableBytes());
     gauge(
-            "block.cache.pinned",
-            s -> s.memory().blockCachePinnedBytes(),
-            "Memory pinned in the block cache")
-        .baseUnit(BYTES)
-        .register(registry);
+        bytes,
+        "table.readers",
+        "Memory used by table readers outside the block cache",
+        s -> s.memory().tableReaderBytes());
     gauge(
-            "block.cache.capacity",
-            s -> s.memory().blockCacheCapacityBytes(),
-            "Capacity of the block cache")
-        .baseUnit(BYTES)
-        .register(registry);
+        bytes,
+        "block.cache.usage",
+        "Memory used by the block cache",
+        s -> s.memory().blockCacheBytes());
+    gauge(
+        bytes,
+        "block.cache.pinned",
+        "Memory pinned in the block cache",
+        s -> s.memory().blockCachePinnedBytes());
+    gauge(
+        bytes,
+        "block.cache.capacity",
+        "Capacity of the block cache",
+        s -> s.memory().blockCacheCapacityBytes());
   }
 
-  private void bindTickers(MeterRegistry registry) {
-    hitsAndMisses("data", EngineTickers::dataBlocks, registry);
-    hitsAndMisses("index", EngineTickers::indexBlocks, registry);
-    hitsAndMisses("filter", EngineTickers::filterBlocks, registry);
-    counter(
-            "stall",
-            t -> t.stallMicros() / MICROS_PER_SECOND,
-            "Time spent in RocksDB's own write stalls")
-        .baseUnit("seconds")
-        .register(registry);
+  private void hitsAndMisses(Meters ofType, Function<EngineTickers, Lookups> blocks) {
+    ofType.counter(
+        PREFIX + "block.cache.hit", "Block cache hits", () -> blocks.apply(tickers()).hits());
+    ofType.counter(
+        PREFIX + "block.cache.miss", "Block cache misses", () -> blocks.apply(tickers()).misses());
   }
 
-  private void hitsAndMisses(
-      String type, Function<EngineTickers, Lookups> blocks, MeterRegistry registry) {
-    counter("block.cache.hit", t -> blocks.apply(t).hits(), "Block cache hits")
-        .tag("type", type)
-        .register(registry);
-    counter("block.cache.miss", t -> blocks.apply(t).misses(), "Block cache misses")
-        .tag("type", type)
-        .register(registry);
-  }
-
-  private Gauge.Builder<?> gauge(
-      String name, ToDoubleFunction<StorageStats> value, String description) {
-    return Gauge.builder(
-            PREFIX + name,
-            this,
-            meters -> {
-              StorageStats seen = meters.stats;
-              return seen == null ? Double.NaN : value.applyAsDouble(seen);
-            })
-        .description(description);
-  }
-
-  private FunctionCounter.Builder<?> counter(
-      String name, ToDoubleFunction<EngineTickers> value, String description) {
-    return FunctionCounter.builder(
-            PREFIX + name, this, meters -> value.applyAsDouble(meters.tickers()))
-        .description(description);
+  private void gauge(
+      Meters meters, String name, String help, ToDoubleFunction<StorageStats> value) {
+    meters.gauge(PREFIX + name, help, Meters.of(() -> stats, value));
   }
 
   private EngineTickers tickers() {

@@ -5,7 +5,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.varve.evm.rpc.RpcListener;
 import java.util.EnumMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -36,35 +35,28 @@ public final class RpcMeters implements RpcListener {
     ERROR
   }
 
-  private record Meters(Timer duration, Map<Outcome, Counter> calls) {}
+  private record OfKind(Timer duration, Map<Outcome, Counter> calls) {}
 
   /** Does not change after construction. */
-  private final Map<Kind, Meters> meters = new EnumMap<>(Kind.class);
+  private final Map<Kind, OfKind> meters = new EnumMap<>(Kind.class);
 
   public RpcMeters(MeterRegistry registry) {
     for (Kind kind : Kind.values()) {
+      Meters ofKind = new Meters(registry).tag("kind", kind);
       Map<Outcome, Counter> calls = new EnumMap<>(Outcome.class);
       for (Outcome outcome : Outcome.values()) {
-        calls.put(
-            outcome,
-            Counter.builder("varve.evm.rpc.calls")
-                .tags("kind", label(kind), "outcome", label(outcome))
-                .description("JSON-RPC calls; each call of a batch counts")
-                .register(registry));
+        String help = "JSON-RPC calls; each call of a batch counts";
+        calls.put(outcome, ofKind.tag("outcome", outcome).counter("varve.evm.rpc.calls", help));
       }
-      Timer duration =
-          Timer.builder("varve.evm.rpc.duration")
-              .tag("kind", label(kind))
-              .description("Duration of JSON-RPC calls, including the wait for durability")
-              .serviceLevelObjectives(HistogramBounds.ofRequests())
-              .register(registry);
-      meters.put(kind, new Meters(duration, calls));
+      String help = "Duration of JSON-RPC calls, including the wait for durability";
+      Timer duration = ofKind.timer("varve.evm.rpc.duration", help, HistogramBounds.ofRequests());
+      meters.put(kind, new OfKind(duration, calls));
     }
   }
 
   @Override
   public void completed(String method, int errorCode, long nanos) {
-    Meters ofKind = Objects.requireNonNull(meters.get(kind(method)));
+    OfKind ofKind = Objects.requireNonNull(meters.get(kind(method)));
     ofKind.duration().record(nanos, TimeUnit.NANOSECONDS);
     Objects.requireNonNull(ofKind.calls().get(outcome(errorCode))).increment();
   }
@@ -116,9 +108,5 @@ public final class RpcMeters implements RpcListener {
       case -32603, -32050 -> Outcome.ERROR;
       default -> Outcome.REFUSED;
     };
-  }
-
-  private static String label(Enum<?> value) {
-    return value.name().toLowerCase(Locale.ROOT);
   }
 }

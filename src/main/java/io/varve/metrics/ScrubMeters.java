@@ -1,7 +1,5 @@
 package io.varve.metrics;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.jobs.ScrubJob;
@@ -11,16 +9,16 @@ public record ScrubMeters(ScrubJob scrub) implements MeterBinder {
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    FunctionCounter.builder("varve.scrub", scrub, ScrubJob::bytes)
-        .baseUnit("bytes")
-        .description("Bytes verified by the scrub")
-        .register(registry);
-    Gauge.builder("varve.scrub.failed.files", scrub, ScrubJob::failedFiles)
-        .description("Files of the store and its log that the scrub found corrupt or unreadable")
-        .register(registry);
-    Gauge.builder("varve.scrub.last.pass.timestamp", () -> scrub.lastPass().getEpochSecond())
-        .baseUnit("seconds")
-        .description("When the scrub last finished a pass over all files; 0 if it never has")
-        .register(registry);
+    var meters = new Meters(registry);
+    meters.bytes().counter("varve.scrub", "Bytes verified by the scrub", scrub::bytes);
+    meters.gauge(
+        "varve.scrub.failed.files",
+        "Files of the store and its log that the scrub found corrupt or unreadable",
+        scrub::failedFiles);
+    Meters seconds = meters.seconds();
+    seconds.gauge(
+        "varve.scrub.last.pass.timestamp",
+        "When the scrub last finished a pass over all files; 0 if it never has",
+        () -> scrub.lastPass().getEpochSecond());
   }
 }

@@ -34,9 +34,9 @@ public final class SlowTransactionLog {
   private final AtomicInteger countInSecond = new AtomicInteger();
   private final AtomicInteger suppressed = new AtomicInteger();
 
-  /** Creates a log of transactions that exceed {@code threshold}. Zero turns the log off. */
+  /** Creates a log of transactions that exceed {@code threshold}. */
   public SlowTransactionLog(Duration threshold, LongSupplier nanoTime) {
-    this.thresholdNanos = threshold.isZero() ? Long.MAX_VALUE : threshold.toNanos();
+    this.thresholdNanos = threshold.toNanos();
     this.nanoTime = nanoTime;
     this.secondStartNanos.set(nanoTime.getAsLong());
   }

@@ -1,19 +1,14 @@
 package io.varve.metrics;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.backpressure.WriteAdmission.Admitted;
-import io.varve.backpressure.WriteMonitorStats;
 import io.varve.backpressure.WriteRules.Alarm;
 import io.varve.jobs.WriteMonitor;
 import io.varve.model.status.StoreState;
 import io.varve.store.StoreManager;
 import java.util.EnumSet;
-import java.util.Locale;
 import java.util.Set;
-import java.util.function.ToLongFunction;
 
 /** Meters of the state of the store, of alarms that delay or refuse writes, and of disk space. */
 public record StoreMeters(StoreManager sessions, WriteMonitor monitor) implements MeterBinder {
@@ -23,56 +18,56 @@ public record StoreMeters(StoreManager sessions, WriteMonitor monitor) implement
 
   @Override
   public void bindTo(MeterRegistry registry) {
+    var meters = new Meters(registry);
     for (StoreState state : StoreState.values()) {
-      Gauge.builder("varve.engine.state", () -> sessions.state() == state ? 1 : 0)
-          .tag("state", state.name().toLowerCase(Locale.ROOT))
-          .description("1 for the current state of the store, 0 for every other state")
-          .register(registry);
+      String help = "1 for the current state of the store, 0 for every other state";
+      meters.tag("state", state).flag("varve.engine.state", help, () -> sessions.state() == state);
     }
-    FunctionCounter.builder("varve.engine.reopenings", sessions, StoreManager::reopenings)
-        .description("Times that the store was reopened after an error")
-        .register(registry);
-    Gauge.builder("varve.store.damaged", () -> monitor.isDamaged() ? 1 : 0)
-        .description("1 while the store is read-only because one of its files is corrupt")
-        .register(registry);
+    meters.counter(
+        "varve.engine.reopenings",
+        "Times that the store was reopened after an error",
+        sessions::reopenings);
+    meters.flag(
+        "varve.store.damaged",
+        "1 while the store is read-only because one of its files is corrupt",
+        monitor::isDamaged);
     for (Alarm alarm : ALARMS) {
-      Gauge.builder("varve.alarm", () -> monitor.stats().verdict().alarm() == alarm ? 1 : 0)
-          .tag("type", alarm.name().toLowerCase(Locale.ROOT))
-          .description("1 from when writes are delayed or refused until the cause has receded")
-          .register(registry);
+      String help = "1 from when writes are delayed or refused until the cause has receded";
+      Meters ofType = meters.tag("type", alarm);
+      ofType.flag("varve.alarm", help, () -> monitor.stats().verdict().alarm() == alarm);
     }
-    Gauge.builder("varve.write.stall.state", this::stallState)
-        .description(
-            "0 if writes are admitted at once, 1 if they are delayed, 2 if some are refused")
-        .register(registry);
-    Gauge.builder("varve.throttle", this::secondsPerMegabyte)
-        .baseUnit("seconds")
-        .description("Delay for each MB written while compaction or prune is behind")
-        .register(registry);
-    Gauge.builder("varve.writes.stuck", this::stuck)
-        .description("1 while a write to the commit log has exceeded the commit timeout")
-        .register(registry);
-    bytes(
-        registry,
+    meters.gauge(
+        "varve.write.stall.state",
+        "0 if writes are admitted at once, 1 if they are delayed, 2 if some are refused",
+        this::stallState);
+    Meters seconds = meters.seconds();
+    seconds.gauge(
+        "varve.throttle",
+        "Delay for each MB written while compaction or prune is behind",
+        this::secondsPerMegabyte);
+    meters.flag(
+        "varve.writes.stuck",
+        "1 while a write to the commit log has exceeded the commit timeout",
+        () -> sessions.latest().transactions().isStuck());
+    Meters bytes = meters.bytes();
+    bytes.gauge(
         "varve.disk.free",
         "Free space on the disk of the store",
-        s -> s.reading().freeBytes());
-    bytes(
-        registry,
+        () -> monitor.stats().reading().freeBytes());
+    bytes.gauge(
         "varve.disk.capacity",
         "Size of the disk of the store",
-        s -> s.reading().diskBytes());
-    bytes(
-        registry,
+        () -> monitor.stats().reading().diskBytes());
+    bytes.gauge(
         "varve.disk.reserve",
         "Space that must stay free on the disk of the store",
-        s -> s.reserveBytes());
-    bytes(registry, "varve.db", "Disk space used by the store", s -> s.reading().storeBytes());
-    bytes(
-        registry,
+        () -> monitor.stats().reserveBytes());
+    bytes.gauge(
+        "varve.db", "Disk space used by the store", () -> monitor.stats().reading().storeBytes());
+    bytes.gauge(
         "varve.quota",
         "Disk space that the store may use; 0 for no quota",
-        s -> s.maxStoreBytes());
+        () -> monitor.stats().maxStoreBytes());
   }
 
   private int stallState() {
@@ -85,20 +80,5 @@ public record StoreMeters(StoreManager sessions, WriteMonitor monitor) implement
   private double secondsPerMegabyte() {
     long rate = monitor.maxBytesPerSecond();
     return rate == Long.MAX_VALUE ? 0 : MEGABYTE / rate;
-  }
-
-  private int stuck() {
-    return sessions.latest().transactions().isStuck() ? 1 : 0;
-  }
-
-  private void bytes(
-      MeterRegistry registry,
-      String name,
-      String description,
-      ToLongFunction<WriteMonitorStats> value) {
-    Gauge.builder(name, () -> value.applyAsLong(monitor.stats()))
-        .baseUnit("bytes")
-        .description(description)
-        .register(registry);
   }
 }

@@ -1,6 +1,5 @@
 package io.varve.metrics;
 
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.model.capacity.TableUsage;
@@ -35,15 +34,15 @@ public final class TableMeters implements MeterBinder {
       List<TableUsage> tables = source.tables();
       for (int i = 0; i < tables.size(); i++) {
         int index = i;
-        Gauge.builder("varve.table.used", () -> source.tables().get(index).used())
-            .tag("table", tables.get(i).table())
-            .description(
-                "Entries or bytes in use in a table, such as the table of open transactions")
-            .register(registry);
-        Gauge.builder("varve.table.limit", () -> source.tables().get(index).limit())
-            .tag("table", tables.get(i).table())
-            .description("Entries or bytes at which a table is full")
-            .register(registry);
+        Meters ofTable = new Meters(registry).tag("table", tables.get(i).table());
+        ofTable.gauge(
+            "varve.table.used",
+            "Entries or bytes in use in a table, such as the table of open transactions",
+            () -> source.tables().get(index).used());
+        ofTable.gauge(
+            "varve.table.limit",
+            "Entries or bytes at which a table is full",
+            () -> source.tables().get(index).limit());
       }
     }
   }

@@ -2,7 +2,6 @@ package io.varve.metrics;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.DistributionSummary;
-import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.varve.txn.conflict.ConflictKind;
@@ -12,7 +11,6 @@ import io.varve.txn.event.TransactionEnd;
 import io.varve.txn.event.TransactionListener;
 import io.varve.txn.event.TransactionOutcome;
 import java.util.EnumMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -33,8 +31,8 @@ public final class TransactionMeters implements TransactionListener {
   private static final long MAX_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private final LongAdder begun = new LongAdder();
-  private final Map<TransactionOutcome, LongAdder> completed = adders(TransactionOutcome.class);
-  private final Map<ConflictKind, LongAdder> conflicts = adders(ConflictKind.class);
+  private final Map<TransactionOutcome, LongAdder> completed;
+  private final Map<ConflictKind, LongAdder> conflicts;
   private final TimingSampler sampler = new TimingSampler();
   private final SlowTransactionLog slow;
   private final Timer duration;
@@ -53,58 +51,49 @@ public final class TransactionMeters implements TransactionListener {
   /** Creates the meters. Every finished transaction is also passed to {@code slow}. */
   public TransactionMeters(MeterRegistry registry, SlowTransactionLog slow) {
     this.slow = slow;
-    counter("varve.txn.begun", begun).description("Transactions begun").register(registry);
-    completed.forEach(
-        (outcome, count) ->
-            counter("varve.txn.completed", count)
-                .tag("outcome", lowerCase(outcome))
-                .description("Completed transactions, by outcome")
-                .register(registry));
-    conflicts.forEach(
-        (kind, count) ->
-            counter("varve.txn.conflicts", count)
-                .tag("kind", lowerCase(kind))
-                .description(
-                    "Conflicts at commit, by the kind of the first conflict that was found")
-                .register(registry));
-    FunctionCounter.builder("varve.txn.slow", slow, SlowTransactionLog::count)
-        .description("Transactions that took longer than a second")
-        .register(registry);
-    this.duration =
-        Timer.builder("varve.txn.duration")
-            .description("Duration of transactions, from begin to end")
-            .serviceLevelObjectives(HistogramBounds.ofRequests())
-            .register(registry);
-    this.operations =
-        DistributionSummary.builder("varve.txn.ops")
-            .description("Reads and writes per transaction")
-            .serviceLevelObjectives(HistogramBounds.ofCounts())
-            .register(registry);
+    var meters = new Meters(registry);
+    meters.counter("varve.txn.begun", "Transactions begun", begun::sum);
+    completed =
+        counters(
+            TransactionOutcome.class,
+            meters,
+            "outcome",
+            "varve.txn.completed",
+            "Completed transactions, by outcome");
+    conflicts =
+        counters(
+            ConflictKind.class,
+            meters,
+            "kind",
+            "varve.txn.conflicts",
+            "Conflicts at commit, by the kind of the first conflict that was found");
+    meters.counter("varve.txn.slow", "Transactions that took longer than a second", slow::count);
+    duration =
+        meters.timer(
+            "varve.txn.duration",
+            "Duration of transactions, from begin to end",
+            HistogramBounds.ofRequests());
+    operations =
+        meters.summary(
+            "varve.txn.ops", "Reads and writes per transaction", HistogramBounds.ofCounts());
     for (CommitPhase phase : CommitPhase.values()) {
+      Meters ofPhase = meters.tag("phase", phase);
+      String help = "Time that a commit spends in each phase";
       phases.put(
-          phase,
-          Timer.builder("varve.txn.commit.duration")
-              .tag("phase", lowerCase(phase))
-              .description("Time that a commit spends in each phase")
-              .serviceLevelObjectives(HistogramBounds.ofPhases())
-              .register(registry));
+          phase, ofPhase.timer("varve.txn.commit.duration", help, HistogramBounds.ofPhases()));
     }
   }
 
-  private static <E extends Enum<E>> Map<E, LongAdder> adders(Class<E> type) {
+  /** Registers a counter for each constant of {@code type}. */
+  private static <E extends Enum<E>> Map<E, LongAdder> counters(
+      Class<E> type, Meters meters, String tag, String name, String help) {
     Map<E, LongAdder> adders = new EnumMap<>(type);
     for (E constant : type.getEnumConstants()) {
-      adders.put(constant, new LongAdder());
+      var count = new LongAdder();
+      adders.put(constant, count);
+      meters.tag(tag, constant).counter(name, help, count::sum);
     }
     return adders;
-  }
-
-  private static FunctionCounter.Builder<LongAdder> counter(String name, LongAdder adder) {
-    return FunctionCounter.builder(name, adder, LongAdder::sum);
-  }
-
-  private static String lowerCase(Enum<?> constant) {
-    return constant.name().toLowerCase(Locale.ROOT);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.varve.metrics;
 
+import static io.varve.metrics.Meters.NANOS_PER_SECOND;
+
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.txn.event.TransactionOutcome;
 import io.varve.txn.event.TransactionRates;
@@ -14,14 +16,12 @@ import java.util.function.LongSupplier;
  */
 public final class TransactionRateWindow {
   private static final Duration WINDOW = Duration.ofMinutes(1);
-  private static final double NANOS_PER_SECOND = 1e9;
 
   private final TransactionMeters meters;
   private final LongSupplier nanoTime;
-  private final Object lock = new Object();
 
   /** The readings, oldest first: all readings within the window, and one reading before it. */
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private final Deque<Reading> readings = new ArrayDeque<>();
 
   private record Reading(long nanos, TransactionCounts counts) {}
@@ -40,7 +40,7 @@ public final class TransactionRateWindow {
   /** Takes a reading, and adapts the share of transactions that are timed to their rate. */
   public void tick() {
     Reading now = read();
-    synchronized (lock) {
+    synchronized (this) {
       Reading before = readings.getLast();
       if (now.nanos() > before.nanos()) {
         double ended = now.counts().all() - before.counts().all();
@@ -54,7 +54,7 @@ public final class TransactionRateWindow {
   }
 
   /** Whether the second reading is old enough to be the start of the window. */
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private boolean secondIsOldEnough(Reading now) {
     var oldest = readings.iterator();
     oldest.next();
@@ -65,7 +65,7 @@ public final class TransactionRateWindow {
   public TransactionRates rates() {
     Reading now = read();
     Reading first;
-    synchronized (lock) {
+    synchronized (this) {
       first = readings.getFirst();
     }
     long nanos = now.nanos() - first.nanos();

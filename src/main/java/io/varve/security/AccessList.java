@@ -15,7 +15,6 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The tokens, grants and secret prefixes that are in effect. One thread changes them, and any
@@ -121,28 +120,22 @@ public final class AccessList {
                 mistaken.secretPrefixes.stream().filter(this::isValidSecret))
             .distinct()
             .toList());
-    tokens.replace(
-        tokens().stream()
-            .flatMap(token -> restrict(token, mistaken.tokens.get(token.owner().name())))
-            .toList());
-    grants =
-        grants.stream()
-            .flatMap(grant -> restrict(grant, mistaken.grants.get(grant.rights().name())))
-            .toList();
-  }
-
-  private static Stream<HashedToken> restrict(HashedToken token, @Nullable TokenSettings written) {
-    if (written == null || !written.lists(token)) {
-      return Stream.empty();
+    List<HashedToken> listed = new ArrayList<>();
+    for (HashedToken token : tokens()) {
+      TokenSettings written = mistaken.tokens.get(token.owner().name());
+      if (written != null && written.lists(token)) {
+        listed.add(token.limitedTo(written.limit()));
+      }
     }
-    return Stream.of(token.limitedTo(written.limit()));
-  }
-
-  private static Stream<JwtGrant> restrict(JwtGrant grant, @Nullable GrantSettings written) {
-    if (written == null || !Objects.equals(written.issuer(), grant.issuer())) {
-      return Stream.empty();
+    tokens.replace(listed);
+    List<JwtGrant> kept = new ArrayList<>();
+    for (JwtGrant grant : grants) {
+      GrantSettings written = mistaken.grants.get(grant.rights().name());
+      if (written != null && Objects.equals(written.issuer(), grant.issuer())) {
+        kept.add(grant.limitedTo(written.members()::contains, written.limit().rights()));
+      }
     }
-    return Stream.of(grant.limitedTo(written.members()::contains, written.limit().rights()));
+    grants = List.copyOf(kept);
   }
 
   /**

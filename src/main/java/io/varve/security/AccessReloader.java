@@ -200,15 +200,11 @@ public final class AccessReloader implements SmartLifecycle {
     TokenTable table = known.replace(found);
     current = found;
     if (found.hasCallers()) {
-      log.info("Access: reloaded the tokens; they are now {}.", table.describe());
+      log.info("Access: reloaded the tokens; they are now {}.", table.description());
     } else {
       log.warn(AccessRules.NO_CALLERS);
     }
-    List<String> expired = table.expired(clock.instant());
-    if (!expired.isEmpty()) {
-      log.warn(
-          "Access: the tokens {} have expired and are rejected. Rotate or remove them.", expired);
-    }
+    table.warnOfExpired(clock.instant());
   }
 
   private void fail(String what, String exceptions) {
@@ -228,9 +224,8 @@ public final class AccessReloader implements SmartLifecycle {
    */
   private static String describe(RuntimeException failure) {
     return switch (failure) {
-      case SecuritySettingsException refusal -> refusal.getMessage() + " " + refusal.action();
-      case FailureAnalyzedException file ->
-          file.analysis().getDescription() + " " + file.analysis().getAction();
+      case FailureAnalyzedException refusal ->
+          refusal.analysis().getDescription() + " " + refusal.analysis().getAction();
       case ConfigDataException missing -> String.valueOf(missing.getMessage());
       default ->
           "The configuration files cannot be read ("

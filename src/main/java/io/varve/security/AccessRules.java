@@ -3,7 +3,6 @@ package io.varve.security;
 import java.net.InetAddress;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,12 +64,11 @@ public record AccessRules(
    * Throws {@link SecuritySettingsException} unless these rules are safe, and logs who has access.
    */
   public void check() {
-    switch (security.mode()) {
-      case NONE -> checkAnonymous();
-      case TOKEN, JWT -> {
-        checkIssuers();
-        checkTokens();
-      }
+    if (security.mode() == SecurityProperties.Mode.NONE) {
+      checkAnonymous();
+    } else {
+      checkIssuers();
+      checkTokens();
     }
   }
 
@@ -117,32 +115,6 @@ public record AccessRules(
     }
   }
 
-  private void checkNoJwt() {
-    if (security.hasIssuer()) {
-      throw new SecuritySettingsException(
-          "There are settings below "
-              + (security.jwt() == null ? TrustedIssuers.PREFIX : JwtSettings.PREFIX)
-              + ", but varve.security.mode is "
-              + modeText()
-              + ": they would have no effect.",
-          "Set varve.security.mode to token, or remove them.");
-    }
-  }
-
-  private void checkNoTokens() {
-    if (!tokens.isEmpty()) {
-      throw new SecuritySettingsException(
-          "There are tokens below varve.security.tokens, but varve.security.mode is "
-              + modeText()
-              + ": they would have no effect.",
-          "Set varve.security.mode to token, or remove the tokens.");
-    }
-  }
-
-  private String modeText() {
-    return security.mode().name().toLowerCase(Locale.ROOT);
-  }
-
   private void checkIssuers() {
     if (security.mode() == SecurityProperties.Mode.JWT && !security.hasIssuer()) {
       throw new SecuritySettingsException(
@@ -164,27 +136,19 @@ public record AccessRules(
   }
 
   private void checkTokens() {
-    if (tokens.isEmpty() && security.grants().isEmpty() && mayHaveNoCallers) {
+    if (!tokens.isEmpty()) {
+      log.info(
+          "Access: requests need a token; the tokens are {}. Health checks need no token.{}",
+          tokens.description(),
+          plainTextWarning());
+      tokens.warnOfExpired(clock.instant());
+    } else if (security.grants().isEmpty() && mayHaveNoCallers) {
       log.warn(NO_CALLERS);
-      return;
-    }
-    if (tokens.isEmpty() && security.hasIssuer()) {
-      return;
-    }
-    if (tokens.isEmpty()) {
+    } else if (!security.hasIssuer()) {
       throw new SecuritySettingsException(
           "varve.security.mode is token, but there is no token: all requests would be refused.",
           "Create one with the command new-token, and add what it prints to the settings. To start"
               + " without a token, set varve.security.tokens to {}.");
-    }
-    log.info(
-        "Access: requests need a token; the tokens are {}. Health checks need no" + " token.{}",
-        tokens.describe(),
-        plainTextWarning());
-    List<String> expired = tokens.expired(clock.instant());
-    if (!expired.isEmpty()) {
-      log.warn(
-          "Access: the tokens {} have expired and are rejected. Rotate or remove them.", expired);
     }
   }
 
@@ -198,8 +162,12 @@ public record AccessRules(
   }
 
   private void checkAnonymous() {
-    checkNoTokens();
-    checkNoJwt();
+    if (!tokens.isEmpty()) {
+      throw withoutEffect("tokens below varve.security.tokens", "the tokens");
+    } else if (security.hasIssuer()) {
+      String prefix = security.jwt() == null ? TrustedIssuers.PREFIX : JwtSettings.PREFIX;
+      throw withoutEffect("settings below " + prefix, "them");
+    }
     List<Listener> open = listeners.stream().filter(listener -> !listener.isLoopback()).toList();
     if (open.isEmpty()) {
       log.info(
@@ -213,6 +181,12 @@ public record AccessRules(
     } else {
       throw refusal(open.getFirst());
     }
+  }
+
+  private static SecuritySettingsException withoutEffect(String found, String removed) {
+    return new SecuritySettingsException(
+        "There are " + found + ", but varve.security.mode is none: they would have no effect.",
+        "Set varve.security.mode to token, or remove " + removed + ".");
   }
 
   private static SecuritySettingsException refusal(Listener listener) {

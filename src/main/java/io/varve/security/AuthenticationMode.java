@@ -3,27 +3,26 @@ package io.varve.security;
 import io.varve.model.StoreErrors;
 import io.varve.security.access.Principal;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.springframework.security.authentication.AuthenticationManager;
 import org.springframework.security.authentication.AuthenticationServiceException;
 import org.springframework.security.core.AuthenticationException;
-import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
 
 /**
  * How callers authenticate.
  *
- * @param manager turns the bearer token of a request into a {@link CallerAuthentication}; null
- *     where authentication is off
+ * @param tokens returns the owner of a bearer token, or throws {@link AuthenticationException};
+ *     null where authentication is off
  * @param certificates identifies callers that send no token; null if certificates are not used
  */
 public record AuthenticationMode(
-    @Nullable AuthenticationManager manager, @Nullable CertificateAuthenticator certificates) {
+    @Nullable Function<String, Principal> tokens, @Nullable CertificateAuthenticator certificates) {
   /** Authentication is off. */
   public static final AuthenticationMode NOT_NEEDED = new AuthenticationMode(null, null);
 
   /** Whether requests must be authenticated. */
   public boolean isNeeded() {
-    return manager != null;
+    return tokens != null;
   }
 
   /**
@@ -49,10 +48,8 @@ public record AuthenticationMode(
   private @Nullable Principal ownerOf(
       @Nullable String token, @Nullable ClientCertificate certificate, Consumer<String> onRefusal) {
     try {
-      if (manager != null && token != null && !token.isBlank()) {
-        return ((CallerAuthentication)
-                manager.authenticate(new BearerTokenAuthenticationToken(token)))
-            .caller();
+      if (tokens != null && token != null && !token.isBlank()) {
+        return tokens.apply(token);
       }
       if (token != null || certificates == null || certificate == null) {
         onRefusal.accept("The request has no well-formed token, and no client certificate.");

@@ -8,6 +8,7 @@ import java.security.Signature;
 import java.security.SignatureException;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
+import org.springframework.boot.autoconfigure.ssl.SslBundleProperties;
 import org.springframework.boot.autoconfigure.ssl.SslProperties;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
@@ -44,15 +46,13 @@ public final class CertificateMonitor {
   /** Monitors the bundles {@code inUse}, and the files of the bundles that are reloaded. */
   public CertificateMonitor(SslBundles inUse, SslProperties.Bundles settings) {
     this.inUse = inUse;
-    for (var pem : settings.getPem().entrySet()) {
-      if (pem.getValue().isReloadOnUpdate()) {
-        files.put(pem.getKey(), () -> PropertiesSslBundle.get(pem.getValue()));
-      }
-    }
-    for (var jks : settings.getJks().entrySet()) {
-      if (jks.getValue().isReloadOnUpdate()) {
-        files.put(jks.getKey(), () -> PropertiesSslBundle.get(jks.getValue()));
-      }
+    settings.getPem().forEach((name, pem) -> watch(name, pem, () -> PropertiesSslBundle.get(pem)));
+    settings.getJks().forEach((name, jks) -> watch(name, jks, () -> PropertiesSslBundle.get(jks)));
+  }
+
+  private void watch(String name, SslBundleProperties bundle, Supplier<SslBundle> source) {
+    if (bundle.isReloadOnUpdate()) {
+      files.put(name, source);
     }
   }
 
@@ -143,10 +143,10 @@ public final class CertificateMonitor {
   }
 
   private static List<String> aliasesOfKeys(KeyStore keys) throws GeneralSecurityException {
-    List<String> aliases = Collections.list(keys.aliases());
-    for (String alias : List.copyOf(aliases)) {
-      if (!keys.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)) {
-        aliases.remove(alias);
+    List<String> aliases = new ArrayList<>();
+    for (String alias : Collections.list(keys.aliases())) {
+      if (keys.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)) {
+        aliases.add(alias);
       }
     }
     return aliases;

@@ -6,22 +6,18 @@ import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
 import com.nimbusds.jose.proc.JWSKeySelector;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
+import io.varve.security.access.Principal;
 import java.util.Date;
-import org.springframework.security.authentication.AuthenticationProvider;
 import org.springframework.security.authentication.AuthenticationServiceException;
 import org.springframework.security.authentication.CredentialsExpiredException;
-import org.springframework.security.core.Authentication;
-import org.springframework.security.oauth2.jwt.Jwt;
-import org.springframework.security.oauth2.jwt.JwtDecoder;
 import org.springframework.security.oauth2.jwt.JwtException;
 import org.springframework.security.oauth2.jwt.JwtValidationException;
 import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
 import org.springframework.security.oauth2.server.resource.InvalidBearerTokenException;
-import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
 
 /** Authenticates callers by a JSON Web Token of an issuer that this service trusts. */
-final class JwtAuthenticator implements AuthenticationProvider {
-  private final JwtDecoder decoder;
+final class JwtAuthenticator {
+  private final NimbusJwtDecoder decoder;
   private final JwtPrincipalMapper principals;
 
   /** Accepts tokens that are signed with one of {@code keys} and pass {@code validator}. */
@@ -29,12 +25,7 @@ final class JwtAuthenticator implements AuthenticationProvider {
       JWSKeySelector<SecurityContext> keys,
       JwtClaimsValidator validator,
       JwtPrincipalMapper principals) {
-    this.decoder = decoder(keys, validator);
     this.principals = principals;
-  }
-
-  private static JwtDecoder decoder(
-      JWSKeySelector<SecurityContext> keys, JwtClaimsValidator validator) {
     var processor = new DefaultJWTProcessor<SecurityContext>();
     processor.setJWSTypeVerifier(
         new DefaultJOSEObjectTypeVerifier<>(
@@ -52,29 +43,17 @@ final class JwtAuthenticator implements AuthenticationProvider {
           return keys.selectJWSKeys(header, context);
         });
     processor.setJWTClaimsSetVerifier((_, _) -> {}); // the validator checks the claims
-    var decoder = new NimbusJwtDecoder(processor);
+    decoder = new NimbusJwtDecoder(processor);
     decoder.setJwtValidator(validator);
-    return decoder;
-  }
-
-  @Override
-  public boolean supports(Class<?> authentication) {
-    return BearerTokenAuthenticationToken.class.isAssignableFrom(authentication);
-  }
-
-  @Override
-  public Authentication authenticate(Authentication presented) {
-    return new CallerAuthentication(
-        principals.principal(decode(((BearerTokenAuthenticationToken) presented).getToken())));
   }
 
   /**
-   * Decodes and verifies a token. Any failure counts as an invalid token, unless the issuer does
-   * not respond.
+   * Verifies a token, and returns its owner. Any failure counts as an invalid token, unless the
+   * issuer does not respond.
    */
-  private Jwt decode(String token) {
+  Principal authenticate(String token) {
     try {
-      return decoder.decode(token);
+      return principals.principal(decoder.decode(token));
     } catch (JwtValidationException e) {
       throw new InvalidBearerTokenException(
           "The JWT " + e.getErrors().iterator().next().getDescription() + ".", e);

@@ -18,6 +18,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -50,8 +51,6 @@ public record JwtSettings(
 
   private static final String ALGORITHMS =
       "RS256, RS384, RS512, PS256, PS384, PS512, ES256, ES384 and ES512";
-  private static final Set<String> KNOWN_ALGORITHMS =
-      Set.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512");
 
   /** How far the clock of an issuer may differ, as in Spring Security's default. */
   private static final Duration CLOCK_SKEW = Duration.ofSeconds(60);
@@ -70,7 +69,7 @@ public record JwtSettings(
               + " for other services would be accepted.",
           "Set it to the name that the issuer has for this service.");
     }
-    if (algorithms.isEmpty() || !KNOWN_ALGORITHMS.containsAll(algorithms)) {
+    if (algorithms.isEmpty() || !List.of(ALGORITHMS.split(", | and ")).containsAll(algorithms)) {
       throw new SecuritySettingsException(
           "The setting "
               + prefix
@@ -122,25 +121,23 @@ public record JwtSettings(
   }
 
   private static void checkAddress(String property, @Nullable String text) {
-    if (text != null && address(text) == null) {
+    if (text != null && !isHttpUrl(text)) {
       throw new SecuritySettingsException(
           "The setting " + property + " is not an HTTP or HTTPS URL.",
           "Set it to a URL such as https://issuer.example.com/realm.");
     }
   }
 
-  private static @Nullable URI address(String text) {
+  private static boolean isHttpUrl(String text) {
     try {
       URI address = URI.create(text);
       boolean isHttp = "https".equals(address.getScheme()) || "http".equals(address.getScheme());
       return isHttp
-              && address.getHost() != null
-              && address.getRawUserInfo() == null
-              && address.getRawFragment() == null
-          ? address
-          : null;
+          && address.getHost() != null
+          && address.getRawUserInfo() == null
+          && address.getRawFragment() == null;
     } catch (IllegalArgumentException _) {
-      return null;
+      return false;
     }
   }
 
@@ -175,8 +172,11 @@ public record JwtSettings(
     return new JwtClaimsValidator(issuerUri, Set.copyOf(acceptedAudiences()), CLOCK_SKEW, clock);
   }
 
-  /** Returns the keys of the issuer. Call after {@link #check}; does not contact the issuer yet. */
-  JWSKeySelector<SecurityContext> keys(String prefix, IssuerMonitor monitor) {
+  /**
+   * Returns the keys of the issuer, and hands their cache, if they have one, to {@code monitor}.
+   * Call after {@link #check}; does not contact the issuer yet.
+   */
+  JWSKeySelector<SecurityContext> keys(String prefix, Consumer<IssuerKeys> monitor) {
     Set<JWSAlgorithm> accepted = new HashSet<>();
     algorithms.forEach(name -> accepted.add(JWSAlgorithm.parse(name)));
     if (publicKeyLocation != null) {
@@ -184,8 +184,9 @@ public record JwtSettings(
     }
     var issuer = new IssuerClient(Objects.requireNonNull(issuerUri));
     URI url = jwkSetUri == null ? null : URI.create(jwkSetUri);
-    return new JWSVerificationKeySelector<>(
-        accepted, monitor.add(new IssuerKeys(() -> issuer.fetchKeys(url), System::nanoTime)));
+    var cache = new IssuerKeys(() -> issuer.fetchKeys(url), System::nanoTime);
+    monitor.accept(cache);
+    return new JWSVerificationKeySelector<>(accepted, cache);
   }
 
   /**

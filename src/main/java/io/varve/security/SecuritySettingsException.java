@@ -1,18 +1,12 @@
 package io.varve.security;
 
+import org.springframework.boot.diagnostics.FailureAnalyzedException;
+
 /** Thrown for invalid access settings, such as settings that would admit the wrong callers. */
-public final class SecuritySettingsException extends RuntimeException {
+public final class SecuritySettingsException extends FailureAnalyzedException {
   private static final long serialVersionUID = 1L;
 
-  private final String action;
-
   public SecuritySettingsException(String description, String action) {
-    super(description);
-    this.action = action;
-  }
-
-  /** Returns the remedy for the operator. */
-  String action() {
-    return action;
+    super(description, action);
   }
 }

@@ -8,11 +8,8 @@ import java.security.MessageDigest;
 import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.security.authentication.AuthenticationProvider;
 import org.springframework.security.authentication.CredentialsExpiredException;
-import org.springframework.security.core.Authentication;
 import org.springframework.security.oauth2.server.resource.InvalidBearerTokenException;
-import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
 
 /**
  * The tokens that the service accepts, which can be replaced while it runs. Only their SHA-256 is
@@ -21,8 +18,7 @@ import org.springframework.security.oauth2.server.resource.authentication.Bearer
  * <p>A plain hash is enough for tokens that are long and random; a token that a person made up
  * could be guessed from its hash.
  */
-public final class TokenAuthenticator implements AuthenticationProvider {
-
+public final class TokenAuthenticator {
   private final InstantSource clock;
   private volatile List<HashedToken> tokens;
 
@@ -42,19 +38,13 @@ public final class TokenAuthenticator implements AuthenticationProvider {
     return tokens;
   }
 
-  @Override
-  public boolean supports(Class<?> authentication) {
-    return BearerTokenAuthenticationToken.class.isAssignableFrom(authentication);
-  }
-
-  @Override
-  public Authentication authenticate(Authentication presented) {
-    String token = ((BearerTokenAuthenticationToken) presented).getToken();
+  /** Returns the owner of a token, or throws if the token is unknown or has expired. */
+  Principal authenticate(String token) {
     Principal owner = ownerOf(token);
     if (owner == null) {
       throw new InvalidBearerTokenException("The token is not known.");
     }
-    return new CallerAuthentication(owner);
+    return owner;
   }
 
   @Nullable Principal ownerOf(String token) {

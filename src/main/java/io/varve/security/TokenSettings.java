@@ -108,34 +108,23 @@ public record TokenSettings(
   }
 
   private List<byte[]> hashes(String setting) {
-    if (sha256 == null || sha256.isEmpty()) {
-      throw noHash(setting);
-    }
-    return sha256.stream()
-        .map(text -> text.toLowerCase(Locale.ROOT))
-        .distinct()
-        .map(text -> hash(setting, text))
-        .toList();
-  }
-
-  private static SecuritySettingsException noHash(String setting) {
-    return new SecuritySettingsException(
-        "The setting " + setting + " is not a SHA-256, which has 64 hex digits.", HOW_TO_HASH);
-  }
-
-  private static byte[] hash(String setting, String text) {
-    if (!SHA256.matcher(text).matches()) {
-      throw noHash(setting);
-    }
-    byte[] hash = HexFormat.of().parseHex(text);
-    if (text.equals(SHA256_OF_EMPTY)) {
+    if (sha256 == null
+        || sha256.isEmpty()
+        || !sha256.stream().allMatch(SHA256.asMatchPredicate())) {
+      throw new SecuritySettingsException(
+          "The setting " + setting + " is not a SHA-256, which has 64 hex digits.", HOW_TO_HASH);
+    } else if (sha256.stream().anyMatch(SHA256_OF_EMPTY::equalsIgnoreCase)) {
       throw new SecuritySettingsException(
           "The setting "
               + setting
               + " is the SHA-256 of an empty string, and a token cannot be empty.",
           HOW_TO_HASH);
     }
-    return hash;
+    return sha256.stream()
+        .map(text -> text.toLowerCase(Locale.ROOT))
+        .distinct()
+        .map(HexFormat.of()::parseHex)
+        .toList();
   }
 
   private @Nullable Instant expiry(String setting) {

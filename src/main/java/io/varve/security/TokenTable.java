@@ -3,20 +3,24 @@ package io.varve.security;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The tokens of the settings, all of them valid. Immutable.
  *
- * @param tokens the tokens by name, each with one hash, or with several hashes during a rotation
- * @param descriptions a description of each token's permissions for the log, by name
+ * @param all the tokens in the order of their names, each once for each of its hashes
+ * @param description lists every token with what its owner may do, for the log
  */
-public record TokenTable(Map<String, List<HashedToken>> tokens, Map<String, String> descriptions) {
+public record TokenTable(List<HashedToken> all, String description) {
+  private static final Logger log = LoggerFactory.getLogger(TokenTable.class);
+
   /** The pattern of a token's name, which is restricted because names appear in log lines. */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
@@ -25,43 +29,36 @@ public record TokenTable(Map<String, List<HashedToken>> tokens, Map<String, Stri
    * first invalid one.
    */
   public static TokenTable of(Map<String, TokenSettings> settings, long maxPrefixBytes) {
-    Map<String, List<HashedToken>> tokens = new TreeMap<>();
-    Map<String, String> descriptions = new TreeMap<>();
+    List<HashedToken> all = new ArrayList<>();
+    var description = new StringJoiner(", ");
     Map<String, String> names = new HashMap<>();
-    new TreeMap<>(settings)
-        .forEach(
-            (name, written) -> {
-              checkName("varve.security.tokens", name);
-              List<HashedToken> known = written.toHashedTokens(name, maxPrefixBytes);
-              for (HashedToken token : known) {
-                checkUnique(name, names.put(HexFormat.of().formatHex(token.sha256()), name));
-              }
-              tokens.put(name, known);
-              descriptions.put(name, written.describe());
-            });
-    return new TokenTable(tokens, descriptions);
+    for (Map.Entry<String, TokenSettings> entry : new TreeMap<>(settings).entrySet()) {
+      String name = entry.getKey();
+      checkName("varve.security.tokens", name);
+      for (HashedToken token : entry.getValue().toHashedTokens(name, maxPrefixBytes)) {
+        checkUnique(name, names.put(token.hex(), name));
+        all.add(token);
+      }
+      description.add(name + " (" + entry.getValue().describe() + ")");
+    }
+    return new TokenTable(List.copyOf(all), description.toString());
   }
 
   boolean isEmpty() {
-    return tokens.isEmpty();
+    return all.isEmpty();
   }
 
-  public List<HashedToken> all() {
-    return tokens.values().stream().flatMap(List::stream).toList();
-  }
-
-  List<String> expired(Instant now) {
-    return tokens.entrySet().stream()
-        .filter(token -> token.getValue().getFirst().isExpired(now))
-        .map(Map.Entry::getKey)
-        .toList();
-  }
-
-  /** Lists every token with what its owner may do. */
-  String describe() {
-    List<String> all = new ArrayList<>();
-    descriptions.forEach((name, description) -> all.add(name + " (" + description + ")"));
-    return String.join(", ", all);
+  void warnOfExpired(Instant now) {
+    List<String> expired =
+        all.stream()
+            .filter(token -> token.isExpired(now))
+            .map(token -> token.owner().name())
+            .distinct()
+            .toList();
+    if (!expired.isEmpty()) {
+      log.warn(
+          "Access: the tokens {} have expired and are rejected. Rotate or remove them.", expired);
+    }
   }
 
   static void checkName(String prefix, String name) {

@@ -5,15 +5,17 @@ import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jwt.SignedJWT;
 import io.varve.security.access.Principal;
 import io.varve.security.oidc.IssuerClient;
+import io.varve.security.oidc.IssuerKeys;
 import io.varve.security.oidc.SignIn;
 import java.text.ParseException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.springframework.security.authentication.AuthenticationManager;
 import org.springframework.security.oauth2.server.resource.InvalidBearerTokenException;
-import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
 
 /** The issuers whose JSON Web Tokens are accepted. Thread-safe. */
 public final class TrustedIssuers {
@@ -30,17 +32,16 @@ public final class TrustedIssuers {
 
   private final AccessRules rules;
   private final AccessList access;
-  private final IssuerMonitor monitor;
+  private final List<IssuerKeys> caches = new ArrayList<>();
   private @Nullable SignIn signIn;
 
   /**
    * Contacts no issuer yet. Throws {@link SecuritySettingsException} if the settings of an issuer
    * are invalid.
    */
-  public TrustedIssuers(AccessRules rules, AccessList access, IssuerMonitor monitor) {
+  public TrustedIssuers(AccessRules rules, AccessList access) {
     this.rules = rules;
     this.access = access;
-    this.monitor = monitor;
     SecurityProperties security = rules.security();
     if (security.mode() == SecurityProperties.Mode.NONE) {
       return;
@@ -65,7 +66,7 @@ public final class TrustedIssuers {
           "The setting " + prefix + ".issuer-uri is missing, or another issuer has it.",
           "Give each issuer its own issuer-uri, exactly as its tokens name it.");
     }
-    JWSKeySelector<SecurityContext> keys = settings.keys(prefix, monitor);
+    JWSKeySelector<SecurityContext> keys = settings.keys(prefix, caches::add);
     byUri.put(
         uri,
         new JwtAuthenticator(
@@ -88,6 +89,11 @@ public final class TrustedIssuers {
     }
   }
 
+  /** Whether the last fetch from any issuer failed. Never waits for a fetch. */
+  public boolean isFailing() {
+    return caches.stream().anyMatch(IssuerKeys::isFailing);
+  }
+
   /** Returns the sign-in of people, or null if no issuer has a client id. */
   public @Nullable SignIn signIn() {
     return signIn;
@@ -97,16 +103,13 @@ public final class TrustedIssuers {
    * Returns the authentication of all bearer tokens. A token that {@code tokens} knows never
    * depends on an issuer.
    */
-  public AuthenticationManager after(TokenAuthenticator tokens) {
+  public Function<String, Principal> after(TokenAuthenticator tokens) {
     if (byUri.isEmpty()) {
       return tokens::authenticate;
     }
-    return presented -> {
-      String token = ((BearerTokenAuthenticationToken) presented).getToken();
+    return token -> {
       Principal owner = tokens.ownerOf(token);
-      return owner == null
-          ? issuerOf(token).authenticate(presented)
-          : new CallerAuthentication(owner);
+      return owner == null ? issuerOf(token).authenticate(token) : owner;
     };
   }
 

@@ -71,12 +71,4 @@ final class SlowTransactionLogTest {
     assertThat(output).contains("5 more were slow and are not logged.");
     assertThat(slow.count()).isEqualTo(SlowTransactionLog.MAX_PER_SECOND + 6);
   }
-
-  @Test
-  void thresholdOfZero_logsNothing(CapturedOutput output) {
-    SlowTransactionLog off = new SlowTransactionLog(Duration.ZERO, nanos::get);
-    off.logIfSlow(SlowTransactions.end(TransactionOutcome.ABORTED, Duration.ofDays(1), Map.of()));
-    assertThat(off.count()).isZero();
-    assertThat(output).doesNotContain("Slow transaction");
-  }
 }

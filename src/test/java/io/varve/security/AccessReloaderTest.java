@@ -22,7 +22,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.security.core.AuthenticationException;
-import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
 
 /** Tests how a reload of the settings changes the tokens. The test triggers each reload. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -105,8 +104,7 @@ final class AccessReloaderTest {
 
   private @Nullable Principal owner(String token) {
     try {
-      return (Principal)
-          known.authenticate(new BearerTokenAuthenticationToken(token)).getPrincipal();
+      return known.authenticate(token);
     } catch (AuthenticationException _) {
       return null;
     }

@@ -30,7 +30,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.security.oauth2.server.resource.InvalidBearerTokenException;
-import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
 
 /** Tests which security settings are accepted at startup, and the messages that they cause. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -142,9 +141,7 @@ final class AccessRulesTest {
   void refusal_listsEveryRemedy() {
     run(
         context -> {
-          var analysis =
-              new SecuritySettingsFailureAnalyzer()
-                  .analyze(new IllegalStateException(), refusal(context));
+          var analysis = refusal(context).analysis();
           assertThat(analysis.getDescription())
               .isEqualTo(
                   "varve.security.mode is none, and server.address is 0.0.0.0, which is not"
@@ -266,7 +263,7 @@ final class AccessRulesTest {
               .hasMessage(
                   "The setting varve.security.tokens.app.sha256 is not a SHA-256, which has 64 hex"
                       + " digits.");
-          assertThat(refusal.action()).contains("sha256sum");
+          assertThat(refusal.analysis().getAction()).contains("sha256sum");
           if (!hash.isEmpty()) {
             assertThat(stackTrace(refusal)).doesNotContain(hash);
           }
@@ -518,7 +515,7 @@ final class AccessRulesTest {
           assertThat(callers.owner(new ClientCertificate("CN=app", now))).isNull();
           assertThat(callers.owner(new ClientCertificate("CN=app,O=Example", now.minusSeconds(1))))
               .isNull();
-          var subjectAsToken = new BearerTokenAuthenticationToken("CN=app,O=Example");
+          String subjectAsToken = "CN=app,O=Example";
           assertThatThrownBy(
                   () -> context.getBean(TokenAuthenticator.class).authenticate(subjectAsToken))
               .isInstanceOf(InvalidBearerTokenException.class);

@@ -25,7 +25,6 @@ import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.springframework.security.authentication.AuthenticationServiceException;
 import org.springframework.security.authentication.CredentialsExpiredException;
-import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
 
 /** Tests when the keys of an issuer are fetched. The test controls the clock and the issuer. */
 final class IssuerKeysTest {
@@ -64,19 +63,17 @@ final class IssuerKeysTest {
   }
 
   @Test
-  void watch_reportsAFailedFetchUntilOneSucceeds() throws Exception {
-    IssuerMonitor watch = new IssuerMonitor();
-    var _ = watch.add(keys);
+  void isFailing_reportsAFailedFetchUntilOneSucceeds() throws Exception {
     assertThat(get("one")).containsExactly(ONE);
-    assertThat(watch.isFailing()).isFalse();
+    assertThat(keys.isFailing()).isFalse();
     down = true;
     pass(Duration.ofSeconds(301));
     assertThat(get("one")).containsExactly(ONE);
-    assertThat(watch.isFailing()).isTrue();
+    assertThat(keys.isFailing()).isTrue();
     down = false;
     pass(Duration.ofSeconds(301));
     assertThat(get("one")).containsExactly(ONE);
-    assertThat(watch.isFailing()).isFalse();
+    assertThat(keys.isFailing()).isFalse();
   }
 
   @Test
@@ -148,9 +145,8 @@ final class IssuerKeysTest {
             .audience("varve")
             .expirationTime(Date.from(end))
             .build();
-    var token =
-        new BearerTokenAuthenticationToken(TestIssuer.sign(claims, ONE, JWSAlgorithm.RS256));
-    assertThat(callers.authenticate(token).isAuthenticated()).isTrue();
+    String token = TestIssuer.sign(claims, ONE, JWSAlgorithm.RS256);
+    assertThat(callers.authenticate(token).id()).isEqualTo("jwt:watcher");
 
     down = true;
     pass(Duration.ofMinutes(61));

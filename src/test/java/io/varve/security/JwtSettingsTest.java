@@ -62,7 +62,7 @@ final class JwtSettingsTest {
     assertThat(settings.algorithms()).containsExactly("RS256", "ES256");
 
     assertThat(settings.groupsClaim()).isEqualTo("groups");
-    assertThatCode(() -> settings.keys(JwtSettings.PREFIX, new IssuerMonitor()))
+    assertThatCode(() -> settings.keys(JwtSettings.PREFIX, _ -> {}))
         .as("asks nobody yet")
         .doesNotThrowAnyException();
   }

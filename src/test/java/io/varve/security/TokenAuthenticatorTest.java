@@ -13,7 +13,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.security.core.AuthenticationException;
-import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
 
 /** Tests for {@link TokenAuthenticator}; time stands still until a test moves it. */
 final class TokenAuthenticatorTest {
@@ -36,7 +35,7 @@ final class TokenAuthenticatorTest {
   }
 
   private static String owner(TokenAuthenticator tokens, String text) {
-    return tokens.authenticate(new BearerTokenAuthenticationToken(text)).getName();
+    return tokens.authenticate(text).name();
   }
 
   private static void assertUnknown(TokenAuthenticator tokens, String text) {

@@ -20,8 +20,7 @@ public record AuditProperties(@Nullable Path file, @DefaultValue("1GB") DataSize
   private static final long MAX_FILE_BYTES = 64 << 20;
 
   public AuditProperties {
-    var check = new ValueCheck("varve.audit");
-    check.atLeast("max-total-size", maxTotalSize, "1MB");
+    new ValueCheck("varve.audit").atLeast("max-total-size", maxTotalSize, "1MB");
   }
 
   /** Returns the size at which the file is rotated and compressed. */

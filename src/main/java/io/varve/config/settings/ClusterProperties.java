@@ -113,18 +113,15 @@ public record ClusterProperties(
           "In a cluster every commit is synced: it must be \"commit\", and varve.wal.enabled"
               + " true.");
     }
+    Member self = all.stream().filter(each -> each.id().equals(nodeId)).findFirst().orElse(null);
     try {
       return new ClusterSettings(
           name,
           nodeId,
           all,
           file,
-          all.stream()
-              .filter(each -> each.id().equals(nodeId))
-              .findFirst()
-              .map(this::bindAddress)
-              .orElse(null),
-          portOf(nodeId, all),
+          self == null ? null : bindAddress(self),
+          self == null ? 0 : self.address().getPort(),
           directory(store),
           electionTimeout,
           MAX_LAG,
@@ -214,14 +211,6 @@ public record ClusterProperties(
   /** Returns the directory of the Raft log. {@code dir} is empty if it is not set. */
   public static Path directory(StoreProperties store, String dir) {
     return dir.isEmpty() ? store.dataDir().resolve("raft") : Path.of(dir);
-  }
-
-  private static int portOf(String node, List<Member> members) {
-    return members.stream()
-        .filter(member -> member.id().equals(node))
-        .mapToInt(member -> member.address().getPort())
-        .findFirst()
-        .orElse(0);
   }
 
   /**

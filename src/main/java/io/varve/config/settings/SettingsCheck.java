@@ -2,18 +2,25 @@ package io.varve.config.settings;
 
 import io.varve.config.settings.binding.KnownSettings;
 import io.varve.config.settings.binding.RawSetting;
+import io.varve.security.SecurityProperties;
+import io.varve.web.http.FieldValidation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
+import org.springframework.boot.EnvironmentPostProcessor;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.util.unit.DataSize;
 
-/** Refuses to start if a setting below {@code varve} is unknown or lacks a unit. */
-public final class SettingsCheck {
+/**
+ * Refuses to start if a setting below {@code varve} is unknown or lacks a unit, before any bean is
+ * created.
+ */
+final class SettingsCheck implements EnvironmentPostProcessor {
   /** Variables of the command line, the launchers, the chart and the examples. */
   private static final Set<String> TOOL_VARIABLES =
       Set.of(
@@ -35,23 +42,37 @@ public final class SettingsCheck {
   /** The prefix of the Spring Boot starter's settings, which may share a file with a server's. */
   private static final String CLIENT_PREFIX = "varve.client";
 
-  private final List<Class<? extends Record>> withoutEvm;
-  private final Supplier<List<Class<? extends Record>>> allRecords;
-  private final Duration maxDuration;
+  /** The properties records of all features, enabled or not, except the record of the EVM. */
+  private static final List<Class<? extends Record>> RECORDS =
+      List.of(
+          AuditProperties.class,
+          BackupProperties.class,
+          CheckpointProperties.class,
+          ClusterProperties.class,
+          EtcdProperties.class,
+          LimitsProperties.class,
+          LogProperties.class,
+          ScrubProperties.class,
+          SecurityProperties.class,
+          StoreProperties.class,
+          MirrorProperties.class,
+          TransactionProperties.class,
+          WatchProperties.class);
 
-  /**
-   * Creates a check against these properties records.
-   *
-   * @param withoutEvm the records that suffice unless a setting of the EVM is present
-   * @param maxDuration 100 years, the longest duration that the service can compute with
-   */
-  public SettingsCheck(
-      List<Class<? extends Record>> withoutEvm,
-      Supplier<List<Class<? extends Record>>> allRecords,
-      Duration maxDuration) {
-    this.withoutEvm = withoutEvm;
-    this.allRecords = allRecords;
-    this.maxDuration = maxDuration;
+  /** Returns all properties records. This loads the EVM's classes, which most starts avoid. */
+  static List<Class<? extends Record>> allRecords() {
+    List<Class<? extends Record>> all = new ArrayList<>(RECORDS);
+    all.add(EvmProperties.class);
+    return all;
+  }
+
+  /** Defers the check until the log is set up, so that a refusal has the format of the log. */
+  @Override
+  public void postProcessEnvironment(
+      ConfigurableEnvironment environment, SpringApplication application) {
+    boolean ownsProcess =
+        application.getAllSources().contains(application.getMainApplicationClass());
+    application.addInitializers(context -> check(context.getEnvironment(), ownsProcess));
   }
 
   /**
@@ -60,10 +81,10 @@ public final class SettingsCheck {
    * @param ownsProcess false if the server runs in another program's JVM, whose system properties
    *     are not checked
    */
-  public void check(ConfigurableEnvironment environment, boolean ownsProcess) {
+  static void check(ConfigurableEnvironment environment, boolean ownsProcess) {
     List<RawSetting> all = RawSetting.in(environment.getPropertySources());
     boolean namesEvm = all.stream().anyMatch(written -> written.isAtOrBelow("varve.evm"));
-    KnownSettings known = new KnownSettings(namesEvm ? allRecords.get() : withoutEvm);
+    KnownSettings known = new KnownSettings(namesEvm ? allRecords() : RECORDS);
     for (RawSetting written : all) {
       if (!isServerSetting(written, ownsProcess)) {
         continue;
@@ -77,9 +98,9 @@ public final class SettingsCheck {
     }
   }
 
-  private FailureAnalyzedException refusal(RawSetting unknown) {
+  private static FailureAnalyzedException refusal(RawSetting unknown) {
     return new FailureAnalyzedException(
-        new KnownSettings(allRecords.get()).describeUnknown(unknown),
+        new KnownSettings(allRecords()).describeUnknown(unknown),
         "Correct or remove it. All settings are in docs/reference/settings.md.");
   }
 
@@ -104,7 +125,7 @@ public final class SettingsCheck {
         .anyMatch(text -> text.contains(placeholder + "}") || text.contains(placeholder + ":"));
   }
 
-  private void checkAmount(String name, String text, Class<?> type) {
+  private static void checkAmount(String name, String text, Class<?> type) {
     boolean isDuration = type == Duration.class;
     if (text.matches("[+-]?[0-9]+") && !text.matches("[+-]?0+")) {
       throw new FailureAnalyzedException(
@@ -118,9 +139,9 @@ public final class SettingsCheck {
     }
   }
 
-  private boolean isTooLong(String duration) {
+  private static boolean isTooLong(String duration) {
     try {
-      return DurationStyle.detectAndParse(duration).compareTo(maxDuration) > 0;
+      return DurationStyle.detectAndParse(duration).compareTo(FieldValidation.MAX_DURATION) > 0;
     } catch (IllegalArgumentException _) {
       return false; // binding reports an invalid duration
     }

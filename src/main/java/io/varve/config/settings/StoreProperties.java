@@ -87,8 +87,7 @@ public record StoreProperties(
       @DefaultValue("commit") Sync sync,
       @DefaultValue("100ms") Duration syncInterval) {
     public Wal {
-      var check = new ValueCheck("varve.wal");
-      check.atLeast("sync-interval", syncInterval, "1ms");
+      new ValueCheck("varve.wal").atLeast("sync-interval", syncInterval, "1ms");
     }
 
     Durability toDurability() {
@@ -130,8 +129,7 @@ public record StoreProperties(
    */
   public record MemTable(@DefaultValue("256MB") DataSize maxBytes) {
     public MemTable {
-      var check = new ValueCheck("varve.memtable");
-      check.atLeast("max-bytes", maxBytes, "1B");
+      new ValueCheck("varve.memtable").atLeast("max-bytes", maxBytes, "1B");
     }
   }
 
@@ -143,8 +141,7 @@ public record StoreProperties(
    */
   public record Cache(@DefaultValue("1024MB") DataSize maxBytes) {
     public Cache {
-      var check = new ValueCheck("varve.cache");
-      check.atLeast("max-bytes", maxBytes, "0B");
+      new ValueCheck("varve.cache").atLeast("max-bytes", maxBytes, "0B");
     }
   }
 
@@ -210,19 +207,18 @@ public record StoreProperties(
 
     RetentionPolicy toPolicy() {
       Long maxBytes = maxHistoryBytes == null ? null : maxHistoryBytes.toBytes();
-      List<RetentionPolicy.Rule> parsed = rules == null ? null : parse(rules);
+      List<RetentionPolicy.Rule> parsed =
+          rules == null
+              ? null
+              : IntStream.range(0, rules.size())
+                  .mapToObj(i -> rules.get(i).toRule(RULES + "[" + i + "].prefix"))
+                  .toList();
       try {
         return new RetentionPolicy(keepVersions, keepAge, maxBytes, parsed);
       } catch (IllegalArgumentException e) {
         throw new FailureAnalyzedException(
             "The setting " + RULES + " is not valid.", String.valueOf(e.getMessage()), e);
       }
-    }
-
-    private static List<RetentionPolicy.Rule> parse(List<Rule> rules) {
-      return IntStream.range(0, rules.size())
-          .mapToObj(i -> rules.get(i).toRule(RULES + "[" + i + "].prefix"))
-          .toList();
     }
   }
 
@@ -307,8 +303,7 @@ public record StoreProperties(
    */
   public record Holds(@DefaultValue("7d") Duration maxTtl) {
     public Holds {
-      var check = new ValueCheck("varve.holds");
-      check.between("max-ttl", maxTtl, "1ms", "3650d");
+      new ValueCheck("varve.holds").between("max-ttl", maxTtl, "1ms", "3650d");
     }
   }
 

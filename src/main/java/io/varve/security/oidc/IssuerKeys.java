@@ -47,6 +47,7 @@ public final class IssuerKeys implements JWKSource<SecurityContext> {
   /** Any client can name an unknown key. Nimbus allows two fetches in this period. */
   private static final Duration RATE_PERIOD = Duration.ofSeconds(10);
 
+  private final Source source;
   private final JWKSetSource<SecurityContext> cache;
   private final LongSupplier millis;
   private volatile boolean isFailing;
@@ -59,9 +60,10 @@ public final class IssuerKeys implements JWKSource<SecurityContext> {
 
   /** Creates the cache without fetching anything yet. */
   public IssuerKeys(Source source, LongSupplier nanoTime) {
+    this.source = source;
     long startNanos = nanoTime.getAsLong();
     this.millis = () -> TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - startNanos);
-    var tolerant = new OutageTolerantJWKSetSource<>(new Fetch(source), OUTAGE.toMillis(), null);
+    var tolerant = new OutageTolerantJWKSetSource<>(new Fetch(), OUTAGE.toMillis(), null);
     this.cache =
         new RefreshAheadCachingJWKSetSource<>(
             new RateLimitedJWKSetSource<>(tolerant, RATE_PERIOD.toMillis(), null),
@@ -105,12 +107,6 @@ public final class IssuerKeys implements JWKSource<SecurityContext> {
 
   /** Logs the beginning and the end of an outage. */
   private final class Fetch implements JWKSetSource<SecurityContext> {
-    private final Source source;
-
-    Fetch(Source source) {
-      this.source = source;
-    }
-
     @Override
     public JWKSet getJWKSet(
         JWKSetCacheRefreshEvaluator evaluator, long nowMs, @Nullable SecurityContext context)

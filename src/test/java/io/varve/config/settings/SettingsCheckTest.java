@@ -23,7 +23,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.type.filter.AnnotationTypeFilter;
 
 /** Tests for {@link SettingsCheck} and {@link KubernetesServiceLinks}. */
-final class SettingsCheckPostProcessorTest {
+final class SettingsCheckTest {
   private static final String VARIABLES =
       StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
   private static final String SYSTEM = StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME;
@@ -116,7 +116,7 @@ final class SettingsCheckPostProcessorTest {
 
   @Test
   void systemPropertiesOfAnotherProgram_areLeftAlone() {
-    SettingsCheckPostProcessor.newCheck().check(environment("varve.tier=default"), false);
+    SettingsCheck.check(environment("varve.tier=default"), false);
   }
 
   @ParameterizedTest
@@ -159,11 +159,11 @@ final class SettingsCheckPostProcessorTest {
     assertThat(scanner.findCandidateComponents("io.varve"))
         .map(BeanDefinition::getBeanClassName)
         .containsExactlyInAnyOrderElementsOf(
-            SettingsCheckPostProcessor.allRecords().stream().map(Class::getName).toList());
+            SettingsCheck.allRecords().stream().map(Class::getName).toList());
   }
 
   private static void check(ConfigurableEnvironment environment) {
-    SettingsCheckPostProcessor.newCheck().check(environment, true);
+    SettingsCheck.check(environment, true);
   }
 
   private static void assertRefused(String message, String setting) {
