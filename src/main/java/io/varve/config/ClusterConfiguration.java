@@ -22,9 +22,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityState;
 import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.health.application.LivenessStateHealthIndicator;
+import org.springframework.boot.health.application.ReadinessStateHealthIndicator;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.WebServerSslBundle;
@@ -145,11 +147,19 @@ final class ClusterConfiguration {
     };
   }
 
-  /** Replaces Spring Boot's indicator, which has the same name. */
+  /**
+   * Replaces Spring Boot's indicator of the same name. The node is asked at each probe, because a
+   * rolling upgrade continues with the next node as soon as this node is ready.
+   */
   @Bean
-  ClusterReadinessIndicator readinessStateHealthIndicator(
+  ReadinessStateHealthIndicator readinessStateHealthIndicator(
       ApplicationAvailability availability, ClusterNode member) {
-    return new ClusterReadinessIndicator(availability, member);
+    return new ReadinessStateHealthIndicator(availability) {
+      @Override
+      protected AvailabilityState getState(ApplicationAvailability application) {
+        return member.isReady() ? super.getState(application) : ReadinessState.REFUSING_TRAFFIC;
+      }
+    };
   }
 
   /** Replaces Spring Boot's indicator of the same name, so that a hung node is restarted. */

@@ -32,6 +32,7 @@ import io.varve.web.limits.Bulkheads;
 import io.varve.web.limits.ByteBudget;
 import io.varve.web.limits.WorkPools;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -79,10 +80,7 @@ final class EtcdConfiguration {
 
   @Bean
   Node etcdNode(
-      StoreManager stores,
-      ObjectProvider<ClusterNode> member,
-      ObjectProvider<ClusterProperties> cluster) {
-    ClusterNode node = member.getIfAvailable();
+      StoreManager stores, @Nullable ClusterNode node, ObjectProvider<ClusterProperties> cluster) {
     return node != null
         ? new ClusterMember(node, cluster.getObject().name(), cluster.getObject().electionTimeout())
         : new StandaloneNode(stores.latest().store().metadata().lineageId());

@@ -70,15 +70,17 @@ final class EtcdLifecycle extends OneTimeLifecycle
 
   @Override
   void onStart() {
-    RetentionCheck.requireUnsplit(
-        OwnedRange.ofEtcd(Key.of(etcd.prefix())),
-        settings.history().retention().over(stores.latest().store().retention().policy()));
+    RetentionCheck.requireUnsplit(OwnedRange.ofEtcd(Key.of(etcd.prefix())), settings, stores);
     requireUnusedOrOwn();
     requireNoMirror();
     service.start();
     try {
-      server =
+      var opened =
           new GrpcServer(service, new InetSocketAddress(http.getAddress(), etcd.port()), tls());
+      server = opened;
+      ListenerLog.log(http.getAddress(), opened.port(), "the etcd API");
+      log.info(
+          "etcd's v3 API is on port {}; its keys are below {}k/", opened.port(), etcd.prefix());
     } catch (IOException e) {
       service.stop();
       throw new FailureAnalyzedException(
@@ -87,11 +89,6 @@ final class EtcdLifecycle extends OneTimeLifecycle
           "Stop the process that listens there, or set varve.etcd.port to another port.",
           e);
     }
-    ListenerLog.log(http.getAddress(), Objects.requireNonNull(server).port(), "the etcd API");
-    log.info(
-        "etcd's v3 API is on port {}; its keys are below {}k/",
-        Objects.requireNonNull(server).port(),
-        etcd.prefix());
   }
 
   /**
@@ -100,12 +97,9 @@ final class EtcdLifecycle extends OneTimeLifecycle
    */
   private void requireNoMirror() {
     Map<String, Key> targets = new TreeMap<>();
-    stores
-        .latest()
-        .store()
-        .metadata()
-        .mirroredRanges()
-        .forEach(range -> targets.put(range.mirror(), range.prefix()));
+    for (var range : stores.latest().store().metadata().mirroredRanges()) {
+      targets.put(range.mirror(), range.prefix());
+    }
     mirrors.mirrors().forEach((name, mirror) -> targets.put(name, mirror.toSettings(name).into()));
     targets.forEach(
         (name, prefix) -> {

@@ -6,6 +6,7 @@ import io.varve.cluster.ClusterNode;
 import io.varve.config.settings.DerivedLimits;
 import io.varve.config.settings.EvmProperties;
 import io.varve.evm.Chain;
+import io.varve.evm.ChainException;
 import io.varve.evm.ChainListener;
 import io.varve.evm.ChainSettings;
 import io.varve.evm.methods.EthereumMethods;
@@ -18,6 +19,7 @@ import io.varve.metrics.ChainGauges;
 import io.varve.metrics.EvmMeters;
 import io.varve.metrics.RpcMeters;
 import io.varve.model.ownership.OwnedRange;
+import io.varve.mvcc.MvccSettings;
 import io.varve.store.StoreManager;
 import io.varve.web.evm.EvmPools;
 import io.varve.web.evm.EvmPortFactory;
@@ -30,11 +32,16 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import org.springframework.beans.factory.ObjectProvider;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.diagnostics.FailureAnalyzedException;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -44,8 +51,9 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnBooleanProperty("varve.evm.enabled")
 @EnableConfigurationProperties(EvmProperties.class)
-@Import({ChainLifecycle.class, EvmMeters.class, ChainGauges.class, RpcMeters.class})
+@Import({EvmMeters.class, ChainGauges.class, RpcMeters.class})
 final class EvmConfiguration {
+  private static final Logger log = LoggerFactory.getLogger(EvmConfiguration.class);
   private static final Duration READINGS_INTERVAL = Duration.ofSeconds(1);
 
   @Bean
@@ -91,6 +99,54 @@ final class EvmConfiguration {
     return new Chain(settings, storeManager::transactions, clock, listener);
   }
 
+  /** Starts the chain once the store is open, and stops it after the last request. */
+  @Bean
+  SmartLifecycle chainLifecycle(
+      Chain chain,
+      EvmProperties evm,
+      @Qualifier("chainRange") OwnedRange range,
+      MvccSettings settings,
+      StoreManager stores) {
+    return new OneTimeLifecycle(OneTimeLifecycle.Phase.FEATURES) {
+      @Override
+      void onStart() {
+        RetentionCheck.requireUnsplit(range, settings, stores);
+        startChain(chain, evm);
+      }
+
+      @Override
+      void onStop() {
+        chain.close();
+      }
+    };
+  }
+
+  private static void startChain(Chain chain, EvmProperties evm) {
+    try {
+      chain.start();
+    } catch (ChainException e) {
+      throw new FailureAnalyzedException(
+          Objects.requireNonNull(e.getMessage()),
+          "Use the settings that the chain was created with, or set varve.evm.chain to the name of"
+              + " a new chain. Nothing was changed.",
+          e);
+    }
+    log.info(
+        "Chain {} with id {} and the rules of {} is at block {}; JSON-RPC at /v1/evm/{}{}",
+        evm.chain(),
+        evm.chainId(),
+        evm.fork(),
+        chain.headNumber(),
+        evm.chain(),
+        evm.port() == null ? "" : " and on port " + evm.port());
+    if (evm.dev()) {
+      log.warn(
+          "Chain {} is a dev chain: the keys of its accounts are public, and every writer can"
+              + " revert it. Keep nothing of value there.",
+          evm.chain());
+    }
+  }
+
   @Bean
   FilterRegistry evmFilters(RpcLimits limits) {
     return new FilterRegistry(limits, System::nanoTime, new SecureRandom());
@@ -111,8 +167,7 @@ final class EvmConfiguration {
   }
 
   @Bean
-  LeaderCheck chainLeaderCheck(ObjectProvider<ClusterNode> cluster) {
-    ClusterNode node = cluster.getIfAvailable();
+  LeaderCheck chainLeaderCheck(@Nullable ClusterNode node) {
     return node == null ? LeaderCheck.STANDALONE : node::awaitCurrentAsLeader;
   }
 

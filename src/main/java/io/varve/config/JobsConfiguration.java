@@ -1,27 +1,43 @@
 package io.varve.config;
 
 import io.varve.backpressure.WriteAdmission;
+import io.varve.backpressure.WriteRules;
+import io.varve.checkpoint.CheckpointEngine;
+import io.varve.checkpoint.CheckpointService;
+import io.varve.checkpoint.CheckpointSettings;
+import io.varve.checkpoint.LocalCopies;
 import io.varve.checkpoint.StoreCopy;
+import io.varve.cluster.ClusterNode;
 import io.varve.config.settings.LogProperties;
+import io.varve.config.settings.ScrubProperties;
 import io.varve.config.settings.StoreProperties;
+import io.varve.jobs.ErasureJob;
 import io.varve.jobs.ExpiryJob;
 import io.varve.jobs.FlushJob;
 import io.varve.jobs.FlushSignal;
 import io.varve.jobs.JobListener;
+import io.varve.jobs.JobRunner;
 import io.varve.jobs.LeaseSweep;
 import io.varve.jobs.MaintenanceJobs;
 import io.varve.jobs.PruneJob;
+import io.varve.jobs.ScrubJob;
 import io.varve.jobs.WriteMonitor;
+import io.varve.metrics.ScrubMeters;
 import io.varve.schedules.JobIntervals;
 import io.varve.schedules.JobSchedules;
 import io.varve.security.AccessList;
 import io.varve.store.StoreManager;
+import io.varve.web.data.write.ResponseRedaction;
 import io.varve.web.data.write.StoredResponse;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -31,10 +47,28 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 /** Configures the maintenance jobs and their schedules. */
 @Configuration(proxyBeanMethods = false)
 @EnableScheduling
-@Import(JobSchedules.class)
+@EnableConfigurationProperties(ScrubProperties.class)
+@Import(ScrubMeters.class)
 final class JobsConfiguration {
   /** Jobs stop after the web server has drained and before the store closes. */
   private static final int PHASE = 0;
+
+  /** How long a stopping service waits for the file that the scrub is reading. */
+  private static final int SCRUB_STOP_SECONDS = 5;
+
+  @Bean
+  JobSchedules jobSchedules(
+      MaintenanceJobs jobs,
+      StoreManager stores,
+      ScrubJob scrub,
+      ErasureJob erasure,
+      JobListener listener) {
+    return new JobSchedules(
+        jobs,
+        new LeaseSweep(stores),
+        new JobRunner<>(scrub, System::nanoTime, listener),
+        new JobRunner<>(erasure, System::nanoTime, listener));
+  }
 
   @Bean
   JobIntervals jobIntervals(StoreProperties store) {
@@ -57,6 +91,34 @@ final class JobsConfiguration {
   @Bean
   ExpiryJob expiryJob(StoreManager storeManager) {
     return new ExpiryJob(storeManager, StoredResponse::isOfKey);
+  }
+
+  @Bean
+  ScrubJob scrubJob(
+      StoreManager storeManager,
+      CheckpointService checkpoints,
+      ScrubProperties scrub,
+      StoreProperties store,
+      InstantSource clock) {
+    return new ScrubJob(storeManager, checkpoints::scrubTasks, scrub.toSettings(store), clock);
+  }
+
+  @Bean
+  ErasureJob erasureJob(
+      StoreManager stores,
+      ExpiryJob expiry,
+      CheckpointService checkpoints,
+      CheckpointSettings settings,
+      CheckpointEngine engine,
+      @Nullable ClusterNode cluster,
+      WriteMonitor monitor) {
+    return new ErasureJob(
+        stores,
+        expiry,
+        new LocalCopies(checkpoints, settings, engine),
+        ResponseRedaction::apply,
+        cluster == null ? null : new ClusterErasures(cluster),
+        () -> monitor.stats().verdict().alarm() == WriteRules.Alarm.DISK);
   }
 
   @Bean
@@ -117,9 +179,16 @@ final class JobsConfiguration {
     return scheduler("varve-leases-");
   }
 
-  @Bean
-  LeaseSweep leaseSweep(StoreManager storeManager) {
-    return new LeaseSweep(storeManager);
+  @Bean(name = JobSchedules.ERASE_SCHEDULER, defaultCandidate = false)
+  ThreadPoolTaskScheduler eraseScheduler() {
+    return scheduler("varve-erase-");
+  }
+
+  @Bean(name = JobSchedules.SCRUB_SCHEDULER, defaultCandidate = false)
+  ThreadPoolTaskScheduler scrubScheduler() {
+    ThreadPoolTaskScheduler scheduler = scheduler("varve-scrub-");
+    scheduler.setAwaitTerminationSeconds(SCRUB_STOP_SECONDS);
+    return scheduler;
   }
 
   /** Connects the flush signal to the flush job, once both exist. */
@@ -142,5 +211,22 @@ final class JobsConfiguration {
     scheduler.setAcceptTasksAfterContextClose(true);
     scheduler.setPhase(PHASE);
     return scheduler;
+  }
+
+  private record ClusterErasures(ClusterNode node) implements ErasureJob.Cluster {
+    @Override
+    public boolean purge(long revision) {
+      return node.eraser().purge(revision);
+    }
+
+    @Override
+    public void report(long erasedTo) {
+      node.eraser().report(erasedTo);
+    }
+
+    @Override
+    public Map<String, Long> reportsOfOthers() {
+      return node.eraser().reportsOfOthers();
+    }
   }
 }

@@ -2,6 +2,8 @@ package io.varve.config;
 
 import io.varve.model.history.RetentionPolicy;
 import io.varve.model.ownership.OwnedRange;
+import io.varve.mvcc.MvccSettings;
+import io.varve.store.StoreManager;
 import java.util.List;
 import java.util.Objects;
 import org.springframework.boot.diagnostics.FailureAnalyzedException;
@@ -23,5 +25,11 @@ final class RetentionCheck {
                 .formatted(range.prefix()));
       }
     }
+  }
+
+  /** Checks the rules of the settings together with those that the open store remembers. */
+  static void requireUnsplit(OwnedRange range, MvccSettings settings, StoreManager stores) {
+    requireUnsplit(
+        range, settings.history().retention().over(stores.latest().store().retention().policy()));
   }
 }

@@ -22,17 +22,20 @@ import org.springframework.boot.health.contributor.Status;
 /**
  * Evaluates the health of this node. The status, the health endpoint, the command line and the
  * console all show this verdict. Thread-safe; it waits for neither the disk nor the network.
+ *
+ * @param jobErrors for each job name, supplies the error of the job's last run, or null
+ * @param backupInterval the time between two uploads of the log
  */
-public final class NodeHealth implements HealthIndicator {
+public record NodeHealth(
+    StoreManager stores,
+    WritesHealthIndicator writes,
+    Map<String, Supplier<@Nullable String>> jobErrors,
+    @Nullable ClusterNode cluster,
+    @Nullable ContinuousBackup backup,
+    Duration backupInterval)
+    implements HealthIndicator {
   /** How far the backup may lag beyond its upload interval, which allows for a slow upload. */
   private static final Duration BACKUP_GRACE = Duration.ofMinutes(5);
-
-  private final StoreManager stores;
-  private final WritesHealthIndicator writes;
-  private final Map<String, Supplier<@Nullable String>> jobErrors;
-  private final @Nullable ClusterNode cluster;
-  private final @Nullable ContinuousBackup backup;
-  private final Duration maxBackupAge;
 
   /** How well a node serves. */
   public enum State {
@@ -49,27 +52,6 @@ public final class NodeHealth implements HealthIndicator {
    * a URL.
    */
   public record Verdict(State state, List<String> problems) {}
-
-  /**
-   * Creates the health check of a node.
-   *
-   * @param jobErrors for each job name, supplies the error of the job's last run, or null
-   * @param backupInterval the time between two uploads of the log
-   */
-  public NodeHealth(
-      StoreManager stores,
-      WritesHealthIndicator writes,
-      Map<String, Supplier<@Nullable String>> jobErrors,
-      @Nullable ClusterNode cluster,
-      @Nullable ContinuousBackup backup,
-      Duration backupInterval) {
-    this.stores = stores;
-    this.writes = writes;
-    this.jobErrors = new TreeMap<>(jobErrors);
-    this.cluster = cluster;
-    this.backup = backup;
-    this.maxBackupAge = backupInterval.multipliedBy(2).plus(BACKUP_GRACE);
-  }
 
   /** Returns the current verdict. */
   public Verdict judge() {
@@ -125,7 +107,7 @@ public final class NodeHealth implements HealthIndicator {
       return "The backup cannot delete its old objects. Run varve backup list to see why.";
     }
     Duration age = backup.age();
-    return age.compareTo(maxBackupAge) > 0
+    return age.compareTo(backupInterval.multipliedBy(2).plus(BACKUP_GRACE)) > 0
         ? "The backup lacks the last %s minutes. Run varve backup list.".formatted(age.toMinutes())
         : null;
   }
@@ -164,9 +146,10 @@ public final class NodeHealth implements HealthIndicator {
   }
 
   private Stream<String> jobProblems() {
-    return jobErrors.entrySet().stream()
-        .filter(job -> job.getValue().get() != null)
-        .map(job -> "The last %s failed. See the log of the server.".formatted(job.getKey()));
+    return new TreeMap<>(jobErrors)
+        .entrySet().stream()
+            .filter(job -> job.getValue().get() != null)
+            .map(job -> "The last %s failed. See the log of the server.".formatted(job.getKey()));
   }
 
   /**

@@ -12,17 +12,10 @@ import org.springframework.boot.health.contributor.HealthIndicator;
  * Reports whether all writes are accepted. This indicator is not part of readiness, because a
  * read-only store is more useful than no store, and a restart frees no disk space.
  */
-public final class WritesHealthIndicator implements HealthIndicator {
+public record WritesHealthIndicator(StoreManager sessions, WriteMonitor monitor)
+    implements HealthIndicator {
   /** Gives 503 like {@code DOWN}, but {@link NodeHealth} determines the overall status. */
   private static final String REFUSED = "REFUSED";
-
-  private final StoreManager sessions;
-  private final WriteMonitor monitor;
-
-  public WritesHealthIndicator(StoreManager sessions, WriteMonitor monitor) {
-    this.sessions = sessions;
-    this.monitor = monitor;
-  }
 
   @Override
   public Health health() {

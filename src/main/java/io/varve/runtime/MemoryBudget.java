@@ -89,15 +89,11 @@ public record MemoryBudget(
   public String toString() {
     return "%s MB of memory: heap %s, block cache %s, write buffers %s, slack %s; the limit is %s"
         .formatted(
-            megabytes(sum()),
-            megabytes(heapBytes),
-            megabytes(blockCacheBytes),
-            megabytes(writeBufferBytes),
-            megabytes(slackBytes),
-            megabytes(limitBytes));
-  }
-
-  private static long megabytes(long bytes) {
-    return bytes >> 20;
+            sum() >> 20,
+            heapBytes >> 20,
+            blockCacheBytes >> 20,
+            writeBufferBytes >> 20,
+            slackBytes >> 20,
+            limitBytes >> 20);
   }
 }

@@ -1,7 +1,6 @@
 package io.varve.runtime;
 
 import java.lang.reflect.Proxy;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
@@ -15,10 +14,18 @@ import org.springframework.context.SmartLifecycle;
  * Makes the process exit with status 0 after a clean stop. By default the JVM exits with 143 after
  * SIGTERM, whatever the shutdown hooks did, so a clean stop would look like a failed stop.
  */
-public final class SigtermHandler {
+public final class SigtermHandler implements SmartLifecycle {
   private static final Logger log = LoggerFactory.getLogger(SigtermHandler.class);
 
-  private SigtermHandler() {}
+  private final ConfigurableApplicationContext context;
+  private final IntConsumer exit;
+  private final AtomicBoolean isAsked = new AtomicBoolean();
+  private volatile boolean isRunning;
+
+  private SigtermHandler(ConfigurableApplicationContext context, IntConsumer exit) {
+    this.context = context;
+    this.exit = exit;
+  }
 
   /**
    * Handles SIGTERM as soon as all parts of the server exist. This happens before the first
@@ -27,13 +34,13 @@ public final class SigtermHandler {
    * @param exit ends the process with a status
    */
   public static void install(ConfigurableApplicationContext context, IntConsumer exit) {
-    context.getBeanFactory().registerSingleton("termination", new Lifecycle(context, exit));
+    context.getBeanFactory().registerSingleton("termination", new SigtermHandler(context, exit));
   }
 
   /** Begins to stop the server as SIGTERM does. Does nothing if embedded in another program. */
   public static void requestShutdown(ConfigurableApplicationContext context) {
     context
-        .getBeanProvider(Lifecycle.class)
+        .getBeanProvider(SigtermHandler.class)
         .ifAvailable(
             handling ->
                 Thread.ofPlatform()
@@ -42,44 +49,35 @@ public final class SigtermHandler {
                     .start(handling::terminate));
   }
 
-  private static final class Lifecycle implements SmartLifecycle {
-    private final ConfigurableApplicationContext context;
-    private final IntConsumer exit;
-    private final AtomicBoolean isAsked = new AtomicBoolean();
-    private volatile boolean isRunning;
+  /** Starts first. */
+  @Override
+  public int getPhase() {
+    return Integer.MIN_VALUE;
+  }
 
-    Lifecycle(ConfigurableApplicationContext context, IntConsumer exit) {
-      this.context = context;
-      this.exit = exit;
-    }
+  @Override
+  public void start() {
+    isRunning = true;
+    onSigterm(this::terminate);
+  }
 
-    /** Starts first. */
-    @Override
-    public int getPhase() {
-      return Integer.MIN_VALUE;
+  /** Stops the server, and exits with the highest status that any of its components reports. */
+  private void terminate() {
+    if (isAsked.compareAndSet(false, true)) {
+      var parts = List.copyOf(context.getBeansOfType(ExitCodeGenerator.class).values());
+      context.close();
+      exit.accept(parts.stream().mapToInt(ExitCodeGenerator::getExitCode).max().orElse(0));
     }
+  }
 
-    @Override
-    public void start() {
-      isRunning = true;
-      onSigterm(this::terminate);
-    }
+  @Override
+  public void stop() {
+    isRunning = false;
+  }
 
-    void terminate() {
-      if (isAsked.compareAndSet(false, true)) {
-        exit.accept(SigtermHandler.stop(context));
-      }
-    }
-
-    @Override
-    public void stop() {
-      isRunning = false;
-    }
-
-    @Override
-    public boolean isRunning() {
-      return isRunning;
-    }
+  @Override
+  public boolean isRunning() {
+    return isRunning;
   }
 
   /**
@@ -110,13 +108,5 @@ public final class SigtermHandler {
               + " 143.",
           e);
     }
-  }
-
-  /** Stops the server, and returns the highest exit status that any of its components reports. */
-  private static int stop(ConfigurableApplicationContext context) {
-    Collection<ExitCodeGenerator> parts =
-        List.copyOf(context.getBeansOfType(ExitCodeGenerator.class).values());
-    context.close();
-    return parts.stream().mapToInt(ExitCodeGenerator::getExitCode).max().orElse(0);
   }
 }

@@ -105,17 +105,16 @@ final class TrainingRun {
   }
 
   private void sendRounds(int rounds) throws IOException, InterruptedException, ExecutionException {
-    sendUntil(rounds / 2, CLIENTS);
+    sendUntil(rounds / 2);
     send("POST", "/v1/admin/flush", "");
-    sendUntil(rounds, CLIENTS);
+    sendUntil(rounds);
     for (String path :
         List.of("/v1/history?key=training/0", "/v1/status", "/readyz", "/actuator/prometheus")) {
       send("GET", path, "");
     }
   }
 
-  private void sendUntil(int lastRound, int clients)
-      throws InterruptedException, ExecutionException {
+  private void sendUntil(int lastRound) throws InterruptedException, ExecutionException {
     Callable<Integer> client =
         () -> {
           int round;
@@ -124,8 +123,8 @@ final class TrainingRun {
           }
           return round;
         };
-    try (ExecutorService threads = Executors.newFixedThreadPool(clients)) {
-      for (Future<Integer> done : threads.invokeAll(Collections.nCopies(clients, client))) {
+    try (ExecutorService threads = Executors.newFixedThreadPool(CLIENTS)) {
+      for (Future<Integer> done : threads.invokeAll(Collections.nCopies(CLIENTS, client))) {
         var _ = done.get();
       }
     }

@@ -18,19 +18,6 @@ public final class TransactionSpanHandler extends DefaultTracingObservationHandl
 
   @Override
   public void tagSpan(Observation.Context context, Span span) {
-    var transaction = (TransactionObservationContext) context;
-    TransactionObservationContext.Committed done = transaction.committed();
-    if (done != null) {
-      span.tag("varve.transaction.outcome", done.wrote() ? "COMMITTED" : "READ_ONLY");
-      span.tag("varve.transaction.attempts", done.attempts());
-      span.tag("varve.revision", done.revision());
-    }
-    TransactionObservationContext.Refused refused = transaction.refused();
-    if (refused != null) {
-      span.tag("varve.transaction.outcome", refused.code());
-      if (refused.isFault()) {
-        SpanErrors.mark(span, refused.code());
-      }
-    }
+    ((TransactionObservationContext) context).tag(span);
   }
 }
