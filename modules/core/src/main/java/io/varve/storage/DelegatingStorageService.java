@@ -17,75 +17,80 @@ public class DelegatingStorageService implements StorageService {
     this.current = current;
   }
 
+  /** Returns the storage for the next call. */
+  StorageService engine() {
+    return current.get();
+  }
+
   @Override
   public void write(StorageBatch batch) {
-    current.get().write(batch);
+    engine().write(batch);
   }
 
   @Override
   public SstIngestion ingest(ColumnFamily family) {
-    return current.get().ingest(family);
+    return engine().ingest(family);
   }
 
   @Override
   public byte @Nullable [] get(ColumnFamily family, byte[] key) {
-    return current.get().get(family, key);
+    return engine().get(family, key);
   }
 
   @Override
   public @Nullable StorageRow first(ColumnFamily family, byte[] from, byte[] to) {
-    return current.get().first(family, from, to);
+    return engine().first(family, from, to);
   }
 
   @Override
   public StorageIterator iterate(
       ColumnFamily family, byte @Nullable [] from, byte @Nullable [] to) {
-    return current.get().iterate(family, from, to);
+    return engine().iterate(family, from, to);
   }
 
   @Override
   public void compact(ColumnFamily family, byte @Nullable [] first, byte @Nullable [] last) {
-    current.get().compact(family, first, last);
+    engine().compact(family, first, last);
   }
 
   @Override
   public void postponeCompaction(boolean postpone) {
-    current.get().postponeCompaction(postpone);
+    engine().postponeCompaction(postpone);
   }
 
   @Override
   public void checkpoint(Path directory) {
-    current.get().checkpoint(directory);
+    engine().checkpoint(directory);
   }
 
   @Override
   public long approximateBytes(ColumnFamily family, byte[] from, byte[] to) {
-    return current.get().approximateBytes(family, from, to);
+    return engine().approximateBytes(family, from, to);
   }
 
   @Override
   public List<StorageFile> files() {
-    return current.get().files();
+    return engine().files();
   }
 
   @Override
   public Set<String> unlistedFiles() {
-    return current.get().unlistedFiles();
+    return engine().unlistedFiles();
   }
 
   @Override
   public void verify(StorageFile file) {
-    current.get().verify(file);
+    engine().verify(file);
   }
 
   @Override
   public StorageStats stats() {
-    return current.get().stats();
+    return engine().stats();
   }
 
   @Override
   public @Nullable StoreException damage() {
-    return current.get().damage();
+    return engine().damage();
   }
 
   /** Does nothing, because the bean is shared, and the service closes the store when it stops. */

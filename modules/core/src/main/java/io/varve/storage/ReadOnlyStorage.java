@@ -2,10 +2,7 @@ package io.varve.storage;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.StoreErrors;
-import io.varve.model.api.StoreException;
-import io.varve.model.status.StorageStats;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -18,29 +15,18 @@ import org.jspecify.annotations.Nullable;
  * leaves the engine open. The owner of the engine closes the view first, because the engine would
  * otherwise wait for a forgotten cursor forever.
  */
-public final class ReadOnlyStorage implements StorageService {
+public final class ReadOnlyStorage extends DelegatingStorageService {
   /*
    * Lock order: this, then a cursor. A cursor is used by one thread, so its lock is contended only
    * by close(), which must not free it in the middle of a native call.
    */
-  private final StorageService engine;
   private final Set<Cursor> cursors = ConcurrentHashMap.newKeySet();
 
   /** Written under the lock of this object. */
   private volatile boolean closed;
 
   public ReadOnlyStorage(StorageService engine) {
-    this.engine = engine;
-  }
-
-  @Override
-  public byte @Nullable [] get(ColumnFamily family, byte[] key) {
-    return engine().get(family, key);
-  }
-
-  @Override
-  public @Nullable StorageRow first(ColumnFamily family, byte[] from, byte[] to) {
-    return engine().first(family, from, to);
+    super(() -> engine);
   }
 
   @Override
@@ -49,36 +35,6 @@ public final class ReadOnlyStorage implements StorageService {
     Cursor cursor = new Cursor(engine().iterate(family, from, to));
     cursors.add(cursor);
     return cursor;
-  }
-
-  @Override
-  public long approximateBytes(ColumnFamily family, byte[] from, byte[] to) {
-    return engine().approximateBytes(family, from, to);
-  }
-
-  @Override
-  public List<StorageFile> files() {
-    return engine().files();
-  }
-
-  @Override
-  public Set<String> unlistedFiles() {
-    return engine().unlistedFiles();
-  }
-
-  @Override
-  public void verify(StorageFile file) {
-    engine().verify(file);
-  }
-
-  @Override
-  public StorageStats stats() {
-    return engine().stats();
-  }
-
-  @Override
-  public @Nullable StoreException damage() {
-    return engine().damage();
   }
 
   @Override
@@ -97,6 +53,11 @@ public final class ReadOnlyStorage implements StorageService {
   }
 
   @Override
+  public void postponeCompaction(boolean postpone) {
+    // Only the owner of the engine gives it hints.
+  }
+
+  @Override
   public void checkpoint(Path directory) {
     throw readOnly("Create a checkpoint with CheckpointService, which includes unflushed commits.");
   }
@@ -108,9 +69,10 @@ public final class ReadOnlyStorage implements StorageService {
     cursors.forEach(Cursor::close);
   }
 
-  private StorageService engine() {
+  @Override
+  StorageService engine() {
     requireOpen();
-    return engine;
+    return super.engine();
   }
 
   private void requireOpen() {

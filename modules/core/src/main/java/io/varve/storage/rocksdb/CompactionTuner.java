@@ -50,12 +50,11 @@ final class CompactionTuner {
   @GuardedBy("this")
   private boolean compacts;
 
-  CompactionTuner(
-      RocksDbDatabase database, RocksDbOptionsFactory options, RocksDbDirectory directory) {
+  CompactionTuner(RocksDbDatabase database, RocksDbDirectory directory) {
     this.directory = directory;
     this.mayPaceDeletions = directory.countsLinks();
     this.database = database;
-    this.options = options;
+    this.options = database.options();
   }
 
   /**

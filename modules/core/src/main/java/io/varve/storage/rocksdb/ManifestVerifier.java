@@ -6,14 +6,12 @@ import io.varve.model.StoreErrors;
 import io.varve.model.api.StoreException;
 import io.varve.model.io.DurableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -85,10 +83,8 @@ final class ManifestVerifier {
    * incomplete.
    */
   private StoreException notFound(@Nullable String named) throws IOException {
-    List<String> present;
-    try (Stream<Path> files = Files.list(directory)) {
-      present = files.map(f -> f.getFileName().toString()).filter(n -> n.matches(NAME)).toList();
-    }
+    List<String> present =
+        RocksDbDirectory.list(directory).stream().filter(name -> name.matches(NAME)).toList();
     String damage =
         named == null
             ? "File CURRENT is damaged or missing."
@@ -110,7 +106,7 @@ final class ManifestVerifier {
   private static String line(String name, long bytes) {
     String fields = name + " " + bytes;
     CRC32C crc = new CRC32C();
-    crc.update(ByteBuffer.wrap(fields.getBytes(ISO_8859_1)));
+    crc.update(fields.getBytes(ISO_8859_1));
     return fields + " " + crc.getValue() + "\n";
   }
 

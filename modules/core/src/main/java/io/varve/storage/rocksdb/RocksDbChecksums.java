@@ -28,7 +28,6 @@ import org.rocksdb.Status;
  * with the name of the file, or {@code STORAGE_IO} if it cannot be read. Thread-safe.
  */
 final class RocksDbChecksums {
-
   private static final Pattern CURRENT = Pattern.compile("MANIFEST-\\d+\n");
 
   private static final long FILTER_CACHE_BYTES = 64 << 10;
@@ -58,15 +57,12 @@ final class RocksDbChecksums {
     try {
       verifyBlocks(file, true);
     } catch (RocksDBException e) {
-      if (RocksDbErrors.code(e) == Status.Code.Corruption || !lacksDirectReads(e)) {
+      if (RocksDbErrors.code(e) == Status.Code.Corruption
+          || String.valueOf(e.getMessage()).contains("Input/output error")) {
         throw e;
       }
       verifyBlocks(file, false);
     }
-  }
-
-  private static boolean lacksDirectReads(RocksDBException e) {
-    return !String.valueOf(e.getMessage()).contains("Input/output error");
   }
 
   private static void verifyBlocks(Path file, boolean isDirect) throws RocksDBException {
@@ -162,17 +158,6 @@ final class RocksDbChecksums {
       }
     } catch (IOException e) {
       throw failed(file, e);
-    }
-  }
-
-  /** Verifies the write-ahead logs in {@code directory}, whose last record may be incomplete. */
-  static void verifyWriteAheadLogs(Path directory) {
-    try {
-      WalVerifier.requireIntact(directory);
-    } catch (NoSuchFileException _) {
-      // A flush has just made one obsolete.
-    } catch (IOException e) {
-      throw StoreErrors.io("read the write-ahead log of RocksDB", e.toString(), e);
     }
   }
 

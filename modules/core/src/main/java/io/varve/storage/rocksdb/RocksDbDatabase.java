@@ -1,5 +1,8 @@
 package io.varve.storage.rocksdb;
 
+import io.varve.model.status.EngineTickers;
+import io.varve.model.status.EngineTickers.Lookups;
+import io.varve.model.status.StorageStats;
 import io.varve.storage.ColumnFamily;
 import io.varve.storage.StorageFile;
 import java.nio.charset.StandardCharsets;
@@ -7,11 +10,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
@@ -23,6 +26,8 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileMetaData;
+import org.rocksdb.SstFileWriter;
+import org.rocksdb.TickerType;
 
 /**
  * An open database with its column families and the options for writing their SST files. Its native
@@ -32,11 +37,12 @@ import org.rocksdb.SstFileMetaData;
  */
 record RocksDbDatabase(
     RocksDB db,
-    RocksDbHandles handles,
-    Cache cache,
+    RocksDbOptionsFactory options,
     SstSurvey survey,
     Map<ColumnFamily, ColumnFamilyHandle> families,
-    Map<ColumnFamily, RocksDbIngest.Target> ingestTargets,
+    Map<ColumnFamily, Options> fileOptions,
+    EnvOptions fileSystem,
+    IngestExternalFileOptions ingestion,
     @Nullable ColumnFamilyHandle retired) {
   private static final int LEVELS = 7;
 
@@ -47,21 +53,20 @@ record RocksDbDatabase(
       RocksDbHandles handles,
       boolean readOnly)
       throws RocksDBException {
-    Cache cache = options.blockCache();
     // The options for ingestions are created before the database, so that they are closed after it.
     EnvOptions fileSystem = handles.own(new EnvOptions(dbOptions));
     IngestExternalFileOptions ingestion = options.ingestion();
     List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
     Map<ColumnFamily, Options> fileOptions = new EnumMap<>(ColumnFamily.class);
     for (ColumnFamily family : ColumnFamily.values()) {
-      ColumnFamilyOptions familyOptions = options.family(family, cache);
+      ColumnFamilyOptions familyOptions = options.family(family);
       descriptors.add(new ColumnFamilyDescriptor(diskName(family), familyOptions));
       fileOptions.put(family, handles.own(new Options(dbOptions, familyOptions)));
     }
 
     if (directory.hasUnusedFamily()) {
       byte[] name = RocksDbDirectory.UNUSED_FAMILY.getBytes(StandardCharsets.UTF_8);
-      descriptors.add(new ColumnFamilyDescriptor(name, options.unusedFamily(cache)));
+      descriptors.add(new ColumnFamilyDescriptor(name, options.unusedFamily()));
     }
 
     String path = directory.path().toString();
@@ -74,36 +79,30 @@ record RocksDbDatabase(
     opened.forEach(handles::own);
 
     Map<ColumnFamily, ColumnFamilyHandle> families = new EnumMap<>(ColumnFamily.class);
-    Map<ColumnFamily, RocksDbIngest.Target> targets = new EnumMap<>(ColumnFamily.class);
-    var survey = new SstSurvey(db, families, options.sstWriterBytes());
-    int index = 0;
+    Iterator<ColumnFamilyHandle> next = opened.iterator();
     for (ColumnFamily family : ColumnFamily.values()) {
-      ColumnFamilyHandle handle = opened.get(index++);
-      families.put(family, handle);
-      Options files = Objects.requireNonNull(fileOptions.get(family));
-      targets.put(
-          family,
-          new RocksDbIngest.Target(
-              db,
-              handle,
-              new SstWriter.Format(
-                  files,
-                  fileSystem,
-                  options.sstTargetBytes(),
-                  survey,
-                  bytes -> options.largeBlocks(cache, bytes)),
-              ingestion));
+      families.put(family, next.next());
     }
-    ColumnFamilyHandle retired = index < opened.size() ? opened.get(index) : null;
-    return new RocksDbDatabase(db, handles, cache, survey, families, targets, retired);
+    var survey = new SstSurvey(db, families, options.sstWriterBytes());
+    ColumnFamilyHandle retired = next.hasNext() ? next.next() : null;
+    return new RocksDbDatabase(
+        db, options, survey, families, fileOptions, fileSystem, ingestion, retired);
   }
 
   ColumnFamilyHandle family(ColumnFamily family) {
     return Objects.requireNonNull(families.get(family));
   }
 
-  RocksDbIngest.Target ingestTarget(ColumnFamily family) {
-    return Objects.requireNonNull(ingestTargets.get(family));
+  /** Returns a writer of SST files for a column family; the caller owns it. */
+  SstFileWriter newWriter(ColumnFamily family, SstShape shape) {
+    Options usual = Objects.requireNonNull(fileOptions.get(family));
+    if (!shape.hasLargeBlocks()) {
+      return new SstFileWriter(fileSystem, usual);
+    }
+    try (var large = new Options(usual)) { // the writer copies them
+      large.setTableFormatConfig(options.largeBlocks(shape.blockBytes()));
+      return new SstFileWriter(fileSystem, large);
+    }
   }
 
   /** Implements {@link io.varve.storage.StorageService#files}. */
@@ -138,7 +137,7 @@ record RocksDbDatabase(
    * level.
    */
   long level0CompactionBytes(ColumnFamily family) throws RocksDBException {
-    Map<String, String> stats = stats(family);
+    Map<String, String> stats = db.getMapProperty(family(family), "rocksdb.cfstats");
     long level0 = levelBytes(stats, 0);
     long next = 0;
     for (int level = 1; level < LEVELS && next == 0; level++) {
@@ -147,7 +146,7 @@ record RocksDbDatabase(
     return level0 == 0 ? 0 : level0 + next;
   }
 
-  long level0Files(ColumnFamily family) throws RocksDBException {
+  private long level0Files(ColumnFamily family) throws RocksDBException {
     return Long.parseLong(db.getProperty(family(family), "rocksdb.num-files-at-level0"));
   }
 
@@ -164,8 +163,48 @@ record RocksDbDatabase(
         Double.parseDouble(stats.getOrDefault("compaction.L" + level + ".SizeBytes", "0"));
   }
 
-  private Map<String, String> stats(ColumnFamily family) throws RocksDBException {
-    return db.getMapProperty(family(family), "rocksdb.cfstats");
+  StorageStats stats(long freeBytes) throws RocksDBException {
+    ColumnFamilyHandle current = family(ColumnFamily.CURRENT);
+    ColumnFamilyHandle versions = family(ColumnFamily.VERSIONS);
+    return new StorageStats(
+        db.getLongProperty(current, "rocksdb.estimate-num-keys")
+            + db.getLongProperty(versions, "rocksdb.estimate-num-keys"),
+        db.getAggregatedLongProperty("rocksdb.live-sst-files-size"),
+        db.getAggregatedLongProperty("rocksdb.total-sst-files-size"),
+        freeBytes,
+        db.getLongProperty("rocksdb.background-errors"),
+        new StorageStats.Compactions(
+            Math.max(level0Files(ColumnFamily.CURRENT), level0Files(ColumnFamily.VERSIONS)),
+            level0CompactionBytes(ColumnFamily.CURRENT)
+                + level0CompactionBytes(ColumnFamily.VERSIONS),
+            db.getAggregatedLongProperty("rocksdb.estimate-pending-compaction-bytes"),
+            db.getLongProperty("rocksdb.num-running-compactions")),
+        new StorageStats.Memory(
+            db.getAggregatedLongProperty("rocksdb.size-all-mem-tables"),
+            options.blockCache().getUsage(),
+            options.blockCache().getPinnedUsage(),
+            options.blockCacheBytes(),
+            db.getAggregatedLongProperty("rocksdb.estimate-table-readers-mem"),
+            Math.max(
+                db.getLongProperty(current, "rocksdb.num-live-versions"),
+                db.getLongProperty(versions, "rocksdb.num-live-versions")),
+            NativeLeakDetector.open()),
+        new EngineTickers(
+            count(TickerType.STALL_MICROS),
+            lookups(TickerType.BLOCK_CACHE_DATA_HIT, TickerType.BLOCK_CACHE_DATA_MISS),
+            lookups(TickerType.BLOCK_CACHE_INDEX_HIT, TickerType.BLOCK_CACHE_INDEX_MISS),
+            lookups(TickerType.BLOCK_CACHE_FILTER_HIT, TickerType.BLOCK_CACHE_FILTER_MISS),
+            count(TickerType.COMPACT_READ_BYTES),
+            count(TickerType.COMPACT_WRITE_BYTES)));
+  }
+
+  private Lookups lookups(TickerType hits, TickerType misses) {
+    return new Lookups(count(hits), count(misses));
+  }
+
+  /** Returns a count since the database was opened; counts are never reset. */
+  private long count(TickerType ticker) {
+    return options.statistics().getTickerCount(ticker);
   }
 
   private static byte[] diskName(ColumnFamily family) {

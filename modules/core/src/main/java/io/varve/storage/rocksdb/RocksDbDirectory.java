@@ -6,14 +6,13 @@ import io.varve.storage.ColumnFamily;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -109,14 +108,13 @@ record RocksDbDirectory(Path path) {
   }
 
   private boolean checkUnfinished() throws IOException {
-    for (Path file : list(path)) {
-      if (!UNFINISHED.matcher(file.getFileName().toString()).matches()) {
+    for (String name : list(path)) {
+      if (!UNFINISHED.matcher(name).matches()) {
         if (Files.exists(staging())) { // only a Varve store has it, so CURRENT was lost
           new ManifestVerifier(path).requireIntact();
         }
         throw StoreErrors.notAVarveStore(
-            path.toString(),
-            "it has no file CURRENT, but other files, such as " + file.getFileName() + ".");
+            path.toString(), "it has no file CURRENT, but other files, such as " + name + ".");
       }
     }
     return true;
@@ -128,10 +126,8 @@ record RocksDbDirectory(Path path) {
       return false; // RocksDB hides the reason here; opening will report it
     }
     found.remove(UNUSED_FAMILY);
-    var expected = new TreeSet<String>();
-    expected.add(ColumnFamily.CURRENT.diskName());
-    expected.add(ColumnFamily.VERSIONS.diskName());
-    expected.add(ColumnFamily.META.diskName());
+    var expected =
+        new TreeSet<>(Stream.of(ColumnFamily.values()).map(ColumnFamily::diskName).toList());
     if (found.equals(expected)) {
       return false;
     }
@@ -156,7 +152,7 @@ record RocksDbDirectory(Path path) {
   private List<String> families() {
     try (var options = new Options()) {
       return RocksDB.listColumnFamilies(options, path.toString()).stream()
-          .map(RocksDbDirectory::name)
+          .map(name -> new String(name, StandardCharsets.UTF_8))
           .toList();
     } catch (RocksDBException e) {
       throw RocksDbErrors.opening(path, e);
@@ -164,9 +160,8 @@ record RocksDbDirectory(Path path) {
   }
 
   private boolean holdsNothing() throws IOException {
-    for (Path file : list(path)) {
-      String name = file.getFileName().toString();
-      if (name.endsWith(".sst") || (name.endsWith(".log") && Files.size(file) > 0)) {
+    for (String name : list(path)) {
+      if (name.endsWith(".sst") || (name.endsWith(".log") && Files.size(path.resolve(name)) > 0)) {
         return false;
       }
     }
@@ -177,8 +172,8 @@ record RocksDbDirectory(Path path) {
   void clearStaging() {
     try {
       Files.createDirectories(staging());
-      for (Path file : list(staging())) {
-        Files.delete(file);
+      for (String name : list(staging())) {
+        Files.delete(staging().resolve(name));
       }
     } catch (IOException e) {
       throw StoreErrors.notWritable(staging().toString(), e);
@@ -206,16 +201,10 @@ record RocksDbDirectory(Path path) {
     }
   }
 
-  private static List<Path> list(Path directory) throws IOException {
-    var files = new ArrayList<Path>();
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
-      entries.forEach(files::add);
+  /** Returns the names of the files in a directory, sorted. */
+  static List<String> list(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.map(file -> String.valueOf(file.getFileName())).sorted().toList();
     }
-    files.sort(null);
-    return files;
-  }
-
-  private static String name(byte[] diskName) {
-    return new String(diskName, StandardCharsets.UTF_8);
   }
 }

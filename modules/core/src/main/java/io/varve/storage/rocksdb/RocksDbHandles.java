@@ -9,20 +9,14 @@ import org.rocksdb.RocksDBException;
 
 /**
  * Owns the native objects that live as long as a store. Closes them newest first, because a newer
- * object may use an older object, and then releases the claim on the directory. Used by one thread
+ * object may use an older object, and then releases the lock of the directory. Used by one thread
  * at a time.
  */
 final class RocksDbHandles {
   private final Deque<AbstractNativeReference> newestFirst = new ArrayDeque<>();
-  private InProcessDirectoryLocks.@Nullable Claim claim;
   private @Nullable RocksDbLock lock;
 
-  /** Takes ownership of the claim on the directory of the store. */
-  void own(InProcessDirectoryLocks.Claim directory) {
-    claim = directory;
-  }
-
-  /** Takes ownership of the lock of a store, which a read-only database does not take itself. */
+  /** Takes ownership of the lock of the store's directory. */
   void own(RocksDbLock store) {
     lock = store;
   }
@@ -39,42 +33,28 @@ final class RocksDbHandles {
     NativeLeakDetector.close(handle);
   }
 
-  /** Closes all objects even if some fail, and throws the first failure. Idempotent. */
+  /**
+   * Closes all objects even if the database fails to close, and throws that failure. Idempotent.
+   */
   void close() throws RocksDBException {
     RocksDBException failure = null;
-    for (AbstractNativeReference handle = newestFirst.poll();
-        handle != null;
-        handle = newestFirst.poll()) {
-      RocksDBException next = close(handle);
-      if (failure == null) {
-        failure = next;
-      } else if (next != null) {
-        failure.addSuppressed(next);
+    while (!newestFirst.isEmpty()) {
+      AbstractNativeReference handle = newestFirst.pop();
+      try {
+        if (handle instanceof RocksDB db) {
+          db.closeE(); // close() would swallow the failure, and does nothing afterwards
+        }
+      } catch (RocksDBException e) {
+        failure = e;
+      } finally {
+        NativeLeakDetector.close(handle);
       }
-    }
-    if (claim != null) {
-      claim.close();
     }
     if (lock != null) {
       lock.close();
     }
     if (failure != null) {
       throw failure;
-    }
-  }
-
-  private static @Nullable RocksDBException close(AbstractNativeReference handle) {
-    if (!(handle instanceof RocksDB db)) {
-      NativeLeakDetector.close(handle);
-      return null;
-    }
-    try {
-      db.closeE(); // close() would swallow the failure
-      return null;
-    } catch (RocksDBException e) {
-      return e;
-    } finally {
-      NativeLeakDetector.untrack(db);
     }
   }
 }

@@ -1,14 +1,12 @@
 package io.varve.storage.rocksdb;
 
+import io.varve.storage.ColumnFamily;
 import io.varve.storage.FirstCorruption;
 import io.varve.storage.SortedRowWriter;
 import io.varve.storage.SstIngestion;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.IngestExternalFileOptions;
-import org.rocksdb.RocksDB;
+import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -20,40 +18,30 @@ import org.rocksdb.RocksDBException;
  * log.
  */
 final class RocksDbIngest implements SstIngestion {
-  /** The parts that all ingestions into one column family share. */
-  record Target(
-      RocksDB db,
-      ColumnFamilyHandle family,
-      SstWriter.Format format,
-      IngestExternalFileOptions ingestion) {}
-
-  private final Target target;
-  private final CloseBarrier barrier;
-  private final int entry;
+  private final RocksDbDatabase database;
+  private final ColumnFamily family;
+  private final Runnable exit;
   private final FirstCorruption damage;
   private final SstWriter.NativeStep afterCommit;
   private final SstWriter rows;
   private final SstWriter rest;
   private boolean closed;
 
-  /**
-   * Takes ownership of the entry into the barrier. {@code filePrefix} must be unique to this
-   * ingestion.
-   */
+  /** {@code exit} leaves the barrier. {@code filePrefix} must be unique to this ingestion. */
   RocksDbIngest(
-      Target target,
+      RocksDbDatabase database,
+      ColumnFamily family,
       String filePrefix,
-      CloseBarrier barrier,
-      int entry,
+      Runnable exit,
       FirstCorruption damage,
       SstWriter.NativeStep afterCommit) {
-    this.afterCommit = afterCommit;
+    this.database = database;
+    this.family = family;
+    this.exit = exit;
     this.damage = damage;
-    this.target = target;
-    this.barrier = barrier;
-    this.entry = entry;
-    this.rows = new SstWriter(target.format(), filePrefix);
-    this.rest = new SstWriter(target.format(), filePrefix + "rest-");
+    this.afterCommit = afterCommit;
+    this.rows = new SstWriter(database, family, filePrefix);
+    this.rest = new SstWriter(database, family, filePrefix + "rest-");
   }
 
   @Override
@@ -82,16 +70,12 @@ final class RocksDbIngest implements SstIngestion {
       throw new IllegalArgumentException(
           "The keys of an ingestion's second part must be above those of its first.");
     }
-    List<Path> files = new ArrayList<>(rows.finish());
-    files.addAll(rest.finish());
+    List<String> files = Stream.concat(rows.finish(), rest.finish()).map(Path::toString).toList();
     if (files.isEmpty()) {
       return;
     }
     try {
-      target
-          .db()
-          .ingestExternalFile(
-              target.family(), files.stream().map(Path::toString).toList(), target.ingestion());
+      database.db().ingestExternalFile(database.family(family), files, database.ingestion());
       afterCommit.run();
     } catch (RocksDBException e) {
       throw damage.note(RocksDbErrors.translate("ingest SST files", e));
@@ -104,14 +88,10 @@ final class RocksDbIngest implements SstIngestion {
       return;
     }
     closed = true;
-    try {
+    try (rest) {
       rows.close();
     } finally {
-      try {
-        rest.close();
-      } finally {
-        barrier.exit(entry);
-      }
+      exit.run();
     }
   }
 }

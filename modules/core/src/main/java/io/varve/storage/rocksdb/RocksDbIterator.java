@@ -15,8 +15,7 @@ import org.rocksdb.Slice;
 /** A cursor over a column family. Stays inside the barrier from its creation until it is closed. */
 final class RocksDbIterator implements StorageIterator {
   private static final byte[] NO_BYTES = {};
-  private final CloseBarrier barrier;
-  private final int entry;
+  private final Runnable exit;
   private final FirstCorruption damage;
   private final ReadOptions options;
   private final List<Slice> bounds = new ArrayList<>(2);
@@ -27,19 +26,17 @@ final class RocksDbIterator implements StorageIterator {
 
   private boolean closed;
 
-  /** Takes ownership of the options and of the entry into the barrier. */
+  /** Takes ownership of the options; {@code exit} leaves the barrier. */
   RocksDbIterator(
       RocksDB db,
       ColumnFamilyHandle family,
       ReadOptions options,
       byte @Nullable [] from,
       byte @Nullable [] to,
-      CloseBarrier barrier,
-      int entry,
+      Runnable exit,
       FirstCorruption damage) {
     this.damage = damage;
-    this.barrier = barrier;
-    this.entry = entry;
+    this.exit = exit;
     this.options = NativeLeakDetector.track(options);
     if (from != null) {
       options.setIterateLowerBound(bound(from));
@@ -146,7 +143,7 @@ final class RocksDbIterator implements StorageIterator {
       NativeLeakDetector.close(options);
       bounds.forEach(NativeLeakDetector::close);
     } finally {
-      barrier.exit(entry);
+      exit.run();
     }
   }
 

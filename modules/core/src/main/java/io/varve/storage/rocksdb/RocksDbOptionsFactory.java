@@ -5,6 +5,7 @@ import io.varve.model.Invariant;
 import io.varve.storage.ColumnFamily;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
@@ -20,6 +21,7 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.DataBlockIndexType;
 import org.rocksdb.Env;
+import org.rocksdb.HistogramType;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.IngestExternalFileOptions;
@@ -29,6 +31,8 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SkipListMemTableConfig;
 import org.rocksdb.SstFileManager;
+import org.rocksdb.Statistics;
+import org.rocksdb.StatsLevel;
 import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteOptions;
@@ -108,7 +112,8 @@ final class RocksDbOptionsFactory {
 
   private final RocksDbSettings settings;
   private final RocksDbHandles handles;
-  private final RocksDbStatistics statistics;
+  private final Statistics statistics;
+  private final Cache cache;
   private final BloomFilter filter;
   private final SstFileManager deletions;
 
@@ -117,7 +122,11 @@ final class RocksDbOptionsFactory {
   RocksDbOptionsFactory(RocksDbSettings settings, RocksDbHandles handles) throws RocksDBException {
     this.settings = settings;
     this.handles = handles;
-    this.statistics = RocksDbStatistics.create(handles); // first, so closed last
+    // First, so closed last. Histograms are off, because they read the clock in each operation and
+    // because durations are measured above this layer.
+    this.statistics = handles.own(new Statistics(EnumSet.allOf(HistogramType.class)));
+    statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
+    this.cache = newBlockCache();
     this.filter = handles.own(new BloomFilter(FILTER_BITS_PER_KEY));
     this.deletions =
         handles.own(
@@ -134,7 +143,7 @@ final class RocksDbOptionsFactory {
     deletions.setDeleteRateBytesPerSecond(isPaced ? DELETED_BYTES_PER_SECOND : 0);
   }
 
-  RocksDbStatistics statistics() {
+  Statistics statistics() {
     return statistics;
   }
 
@@ -171,6 +180,10 @@ final class RocksDbOptionsFactory {
   }
 
   Cache blockCache() {
+    return cache;
+  }
+
+  private Cache newBlockCache() {
     boolean strictCapacity = false; // a read must not fail because the cache is full
     double highPriorityShare = 0.8; // for index blocks, so that scans do not evict them
     int shardBitsChosenByRocksDb = -1;
@@ -188,7 +201,7 @@ final class RocksDbOptionsFactory {
     writeAheadLog(options);
     failures(options);
     resources(options);
-    options.setStatistics(statistics.nativeObject());
+    options.setStatistics(statistics);
     return options;
   }
 
@@ -295,17 +308,17 @@ final class RocksDbOptionsFactory {
     return Math.clamp(fitting, MIN_OPEN_FILES, Integer.MAX_VALUE);
   }
 
-  ColumnFamilyOptions family(ColumnFamily family, Cache cache) {
+  ColumnFamilyOptions family(ColumnFamily family) {
     return switch (family) {
-      case CURRENT -> current(cache);
-      case VERSIONS -> ingested(cache);
-      case META -> meta(cache);
+      case CURRENT -> current();
+      case VERSIONS -> ingested();
+      case META -> meta();
     };
   }
 
   /** Compactions push files with many tombstones down until the tombstones are gone. */
-  private ColumnFamilyOptions current(Cache cache) {
-    ColumnFamilyOptions common = ingested(cache);
+  private ColumnFamilyOptions current() {
+    ColumnFamilyOptions common = ingested();
     // RocksJava accepts a collector only in the options of a whole database.
     try (DBOptions database = fromProperties();
         var all = new Options(database, common);
@@ -317,8 +330,8 @@ final class RocksDbOptionsFactory {
     }
   }
 
-  private ColumnFamilyOptions ingested(Cache cache) {
-    ColumnFamilyOptions options = base(cache, usualBlockBytes(ColumnFamily.VERSIONS));
+  private ColumnFamilyOptions ingested() {
+    ColumnFamilyOptions options = base(usualBlockBytes(ColumnFamily.VERSIONS));
     options
         .setWriteBufferSize(64 * KIB) // never written to
         .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES)
@@ -340,10 +353,10 @@ final class RocksDbOptionsFactory {
     return isPostponed && !hasLittleMemory() ? POSTPONED_LEVEL_0_FILES : LEVEL_0_FILES;
   }
 
-  private ColumnFamilyOptions meta(Cache cache) {
-    ColumnFamilyOptions options = base(cache, 4 * KIB);
+  private ColumnFamilyOptions meta() {
+    ColumnFamilyOptions options = base(4 * KIB);
     options
-        .setTableFormatConfig(table(cache, 4 * KIB).setBlockSizeDeviation(META_BLOCK_FREE_PERCENT))
+        .setTableFormatConfig(table(4 * KIB).setBlockSizeDeviation(META_BLOCK_FREE_PERCENT))
         .setWriteBufferSize(settings.metaWriteBufferBytes())
         .setMaxWriteBufferNumber(2)
         .setLevel0FileNumCompactionTrigger(4)
@@ -353,14 +366,14 @@ final class RocksDbOptionsFactory {
   }
 
   /** Options of {@link RocksDbDirectory#UNUSED_FAMILY}, whose files stay as they are. */
-  ColumnFamilyOptions unusedFamily(Cache cache) {
-    return base(cache, 4 * KIB).setDisableAutoCompactions(true);
+  ColumnFamilyOptions unusedFamily() {
+    return base(4 * KIB).setDisableAutoCompactions(true);
   }
 
-  private ColumnFamilyOptions base(Cache cache, long blockBytes) {
+  private ColumnFamilyOptions base(long blockBytes) {
     ColumnFamilyOptions options = handles.own(familyFromProperties());
     options
-        .setTableFormatConfig(table(cache, blockBytes))
+        .setTableFormatConfig(table(blockBytes))
         .setMemTableConfig(new SkipListMemTableConfig())
         .setDisableAutoCompactions(!autoCompactions)
         .setCompactionStyle(CompactionStyle.LEVEL)
@@ -392,7 +405,7 @@ final class RocksDbOptionsFactory {
     return options;
   }
 
-  private BlockBasedTableConfig table(Cache cache, long blockBytes) {
+  private BlockBasedTableConfig table(long blockBytes) {
     return new BlockBasedTableConfig()
         .setFormatVersion(TABLE_FORMAT_VERSION)
         .setChecksumType(ChecksumType.kXXH3)
@@ -417,8 +430,8 @@ final class RocksDbOptionsFactory {
   }
 
   /** Returns the format of a file with {@linkplain SstShape#hasLargeBlocks large blocks}. */
-  BlockBasedTableConfig largeBlocks(Cache cache, long blockBytes) {
-    return table(cache, blockBytes).setMetadataBlockSize(blockBytes);
+  BlockBasedTableConfig largeBlocks(long blockBytes) {
+    return table(blockBytes).setMetadataBlockSize(blockBytes);
   }
 
   /**

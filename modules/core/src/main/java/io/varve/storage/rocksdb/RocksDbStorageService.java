@@ -17,6 +17,7 @@ import io.varve.storage.StorageRow;
 import io.varve.storage.StorageService;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -26,7 +27,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +131,7 @@ public final class RocksDbStorageService implements StorageService {
     return open(
         settings,
         (options, handles) -> {
-          handles.own(InProcessDirectoryLocks.claim(directory.path()));
+          handles.own(RocksDbLock.inProcess(directory.path()));
           boolean createMissing = directory.prepare(acceptsLoss);
           DBOptions dbOptions = options.database(createMissing);
           customizer.accept(dbOptions);
@@ -235,7 +235,7 @@ public final class RocksDbStorageService implements StorageService {
     this.database = RocksDbDatabase.open(directory, dbOptions, options, handles, readOnly);
     this.db = database.db();
     this.pointReads = new RocksDbPointReads(db, options, pointRead);
-    this.tuner = new CompactionTuner(database, options, directory);
+    this.tuner = new CompactionTuner(database, directory);
   }
 
   @Override
@@ -266,10 +266,9 @@ public final class RocksDbStorageService implements StorageService {
       throw new IllegalArgumentException("The column family META cannot be ingested; use write.");
     }
     requireWritable();
-    RocksDbIngest.Target target = database.ingestTarget(family);
     String prefix = directory.staging().resolve(ingestions.incrementAndGet() + "-").toString();
     return openGuarded(
-        entry -> new RocksDbIngest(target, prefix, barrier, entry, damage, tuner::update));
+        exit -> new RocksDbIngest(database, family, prefix, exit, damage, tuner::update));
   }
 
   @Override
@@ -302,7 +301,7 @@ public final class RocksDbStorageService implements StorageService {
   private StorageIterator iterate(
       ColumnFamilyHandle handle, byte @Nullable [] from, byte @Nullable [] to) {
     return openGuarded(
-        entry -> new RocksDbIterator(db, handle, options.read(), from, to, barrier, entry, damage));
+        exit -> new RocksDbIterator(db, handle, options.read(), from, to, exit, damage));
   }
 
   /** Whether the database has the column family that only a migration reads. */
@@ -386,22 +385,15 @@ public final class RocksDbStorageService implements StorageService {
   @Override
   public Set<String> unlistedFiles() {
     Set<String> listed = files().stream().map(StorageFile::name).collect(Collectors.toSet());
-    try (Stream<Path> entries = Files.list(directory.path())) {
-      List<String> names =
-          entries
-              .map(file -> String.valueOf(file.getFileName()).replace(RocksDbDirectory.TRASH, ""))
+    try {
+      List<String> oldestFirst =
+          RocksDbDirectory.list(directory.path()).stream()
+              .map(name -> name.replace(RocksDbDirectory.TRASH, ""))
+              .sorted(Comparator.comparingInt(String::length))
               .toList();
-      Stream<String> oldWals =
-          names.stream()
-              .filter(name -> name.endsWith(".log"))
-              .sorted(
-                  Comparator.comparingInt(String::length)
-                      .thenComparing(Comparator.<String>naturalOrder())
-                      .reversed())
-              .skip(1);
       return Stream.concat(
-              oldWals,
-              names.stream().filter(name -> name.endsWith(".sst") && !listed.contains(name)))
+              oldestFirst.reversed().stream().filter(name -> name.endsWith(".log")).skip(1),
+              oldestFirst.stream().filter(name -> name.endsWith(".sst") && !listed.contains(name)))
           .collect(Collectors.toSet());
     } catch (IOException e) {
       throw StoreErrors.io("list the files of the database", e.toString(), e);
@@ -445,7 +437,11 @@ public final class RocksDbStorageService implements StorageService {
    */
   private void verifyWriteAheadLogs() {
     try {
-      RocksDbChecksums.verifyWriteAheadLogs(directory.path());
+      WalVerifier.requireIntact(directory.path());
+    } catch (NoSuchFileException _) {
+      // A flush has just made one obsolete.
+    } catch (IOException e) {
+      throw StoreErrors.io("read the write-ahead log of RocksDB", e.toString(), e);
     } catch (StoreException e) {
       if (readOnly || e.code() != ErrorCode.STORAGE_CORRUPTED) {
         throw e;
@@ -466,38 +462,7 @@ public final class RocksDbStorageService implements StorageService {
 
   @Override
   public StorageStats stats() {
-    return guarded(
-        "read RocksDB's statistics",
-        () -> {
-          ColumnFamilyHandle current = database.family(ColumnFamily.CURRENT);
-          ColumnFamilyHandle versions = database.family(ColumnFamily.VERSIONS);
-          return new StorageStats(
-              db.getLongProperty(current, "rocksdb.estimate-num-keys")
-                  + db.getLongProperty(versions, "rocksdb.estimate-num-keys"),
-              db.getAggregatedLongProperty("rocksdb.live-sst-files-size"),
-              db.getAggregatedLongProperty("rocksdb.total-sst-files-size"),
-              directory.freeBytes(),
-              db.getLongProperty("rocksdb.background-errors"),
-              new StorageStats.Compactions(
-                  Math.max(
-                      database.level0Files(ColumnFamily.CURRENT),
-                      database.level0Files(ColumnFamily.VERSIONS)),
-                  database.level0CompactionBytes(ColumnFamily.CURRENT)
-                      + database.level0CompactionBytes(ColumnFamily.VERSIONS),
-                  db.getAggregatedLongProperty("rocksdb.estimate-pending-compaction-bytes"),
-                  db.getLongProperty("rocksdb.num-running-compactions")),
-              new StorageStats.Memory(
-                  db.getAggregatedLongProperty("rocksdb.size-all-mem-tables"),
-                  database.cache().getUsage(),
-                  database.cache().getPinnedUsage(),
-                  options.blockCacheBytes(),
-                  db.getAggregatedLongProperty("rocksdb.estimate-table-readers-mem"),
-                  Math.max(
-                      db.getLongProperty(current, "rocksdb.num-live-versions"),
-                      db.getLongProperty(versions, "rocksdb.num-live-versions")),
-                  NativeLeakDetector.open()),
-              options.statistics().read());
-        });
+    return guarded("read RocksDB's statistics", () -> database.stats(directory.freeBytes()));
   }
 
   @Override
@@ -536,19 +501,15 @@ public final class RocksDbStorageService implements StorageService {
         closed = true;
         compaction.setCanceled(true); // otherwise the barrier would wait until it is done
         barrier.close();
-        shutDown();
+        db.cancelAllBackgroundWork(true);
+        if (!readOnly) {
+          manifest.noteLength();
+        }
+        handles.close();
       }
     } catch (RocksDBException e) {
       throw RocksDbErrors.translate("close", e);
     }
-  }
-
-  private void shutDown() throws RocksDBException {
-    db.cancelAllBackgroundWork(true);
-    if (!readOnly) {
-      manifest.noteLength();
-    }
-    handles.close();
   }
 
   private static void closeQuietly(RocksDbHandles handles) {
@@ -588,18 +549,14 @@ public final class RocksDbStorageService implements StorageService {
     }
   }
 
-  /** Opens an object that stays inside the barrier until it is closed. */
-  private <T> T openGuarded(IntFunction<T> opening) {
+  /** Opens an object that stays inside the barrier until it runs the exit that it was given. */
+  private <T> T openGuarded(Function<Runnable, T> opening) {
     int entry = barrier.enter();
-    boolean opened = false;
     try {
-      T result = opening.apply(entry);
-      opened = true;
-      return result;
-    } finally {
-      if (!opened) {
-        barrier.exit(entry);
-      }
+      return opening.apply(() -> barrier.exit(entry));
+    } catch (RuntimeException | Error e) {
+      barrier.exit(entry);
+      throw e;
     }
   }
 

@@ -1,6 +1,7 @@
 package io.varve.storage.rocksdb;
 
 import io.varve.model.StoreErrors;
+import io.varve.storage.ColumnFamily;
 import io.varve.storage.SortedRowWriter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,34 +9,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.EnvOptions;
-import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
-import org.rocksdb.TableFormatConfig;
 
 /**
  * Writes rows to SST files in the staging directory. A file ends at its target size, or when its
  * index and filter take half of the memory that a compaction may take. Used by one thread at a
  * time.
  */
-final class SstWriter implements SortedRowWriter {
-  private static final String OPERATION = "write SST files";
-
-  /**
-   * The options for writing files.
-   *
-   * @param largeBlocks returns the format of a file whose blocks have the given size
-   */
-  record Format(
-      Options options,
-      EnvOptions fileSystem,
-      long fileBytes,
-      SstSurvey survey,
-      LongFunction<TableFormatConfig> largeBlocks) {}
-
+final class SstWriter implements SortedRowWriter, AutoCloseable {
   private enum State {
     OPEN,
     FINISHED,
@@ -44,7 +28,8 @@ final class SstWriter implements SortedRowWriter {
     CLOSED
   }
 
-  private final Format format;
+  private final RocksDbDatabase database;
+  private final ColumnFamily family;
   private final String filePrefix;
   private final List<Path> files = new ArrayList<>();
 
@@ -57,8 +42,9 @@ final class SstWriter implements SortedRowWriter {
   private Tally inFile = new Tally(SstShape.USUAL_BLOCK_BYTES);
 
   /** {@code filePrefix} must be unique to this object. */
-  SstWriter(Format format, String filePrefix) {
-    this.format = format;
+  SstWriter(RocksDbDatabase database, ColumnFamily family, String filePrefix) {
+    this.database = database;
+    this.family = family;
     this.filePrefix = filePrefix;
   }
 
@@ -82,11 +68,11 @@ final class SstWriter implements SortedRowWriter {
   }
 
   /** Completes the files and returns their paths; no rows may be added afterwards. */
-  List<Path> finish() {
+  Stream<Path> finish() {
     checkOpen();
     run(this::finishFile);
     state = State.FINISHED;
-    return List.copyOf(files);
+    return files.stream();
   }
 
   /** Whether every row here is above every row of {@code other}. */
@@ -99,65 +85,12 @@ final class SstWriter implements SortedRowWriter {
         && Arrays.compareUnsigned(lastKey, 0, lastKeyLength, key, 0, key.length) >= 0;
   }
 
-  /** Deletes the remaining files. Idempotent. */
-  void close() {
-    if (state != State.CLOSED) {
-      state = State.CLOSED;
-      closeWriter();
-      format.survey().removeStaged(files);
-      deleteFiles();
-    }
-  }
-
-  /** Returns the writer of the file for the next row. */
-  private SstFileWriter file() throws RocksDBException {
-    if (writer != null && isFileFull()) {
-      finishFile();
-    }
-    if (writer == null) {
-      Path path = Path.of(filePrefix + files.size() + ".sst");
-      files.add(path);
-      SstShape shape = format.survey().shape();
-      inFile = new Tally(shape.blockBytes());
-      writer = NativeLeakDetector.track(newWriter(shape));
-      writer.open(path.toString());
-    }
-    return writer;
-  }
-
-  private boolean isFileFull() {
-    return inFile.bytes >= format.fileBytes()
-        || inFile.memoryBytes() >= format.survey().memoryBytes() / 2;
-  }
-
-  private SstFileWriter newWriter(SstShape shape) {
-    if (!shape.hasLargeBlocks()) {
-      return new SstFileWriter(format.fileSystem(), format.options());
-    }
-    try (var options = new Options(format.options())) { // the writer copies them
-      options.setTableFormatConfig(format.largeBlocks().apply(shape.blockBytes()));
-      return new SstFileWriter(format.fileSystem(), options);
-    }
-  }
-
-  private void finishFile() throws RocksDBException {
-    if (writer != null) {
-      writer.finish();
-      closeWriter();
-      Path file = files.getLast();
-      format.survey().addStaged(file, inFile.profile(file.toFile().length()), inFile.memoryBytes());
-    }
-  }
-
-  private void closeWriter() {
-    if (writer != null) {
-      NativeLeakDetector.close(writer);
-      writer = null;
-    }
-  }
-
   /** Deletes the files unless a commit has moved them away. */
-  private void deleteFiles() {
+  @Override
+  public void close() {
+    state = State.CLOSED;
+    closeWriter();
+    database.survey().removeStaged(files);
     IOException failure = null;
     for (Path file : files) {
       try {
@@ -168,6 +101,41 @@ final class SstWriter implements SortedRowWriter {
     }
     if (failure != null) {
       throw StoreErrors.io("delete a temporary file", failure.toString(), failure);
+    }
+  }
+
+  /** Returns the writer of the file for the next row. */
+  private SstFileWriter file() throws RocksDBException {
+    if (inFile.bytes >= database.options().sstTargetBytes()
+        || inFile.memoryBytes() >= database.survey().memoryBytes() / 2) {
+      finishFile();
+    }
+    if (writer == null) {
+      Path path = Path.of(filePrefix + files.size() + ".sst");
+      files.add(path);
+      SstShape shape = database.survey().shape();
+      inFile = new Tally(shape.blockBytes());
+      writer = NativeLeakDetector.track(database.newWriter(family, shape));
+      writer.open(path.toString());
+    }
+    return writer;
+  }
+
+  private void finishFile() throws RocksDBException {
+    if (writer != null) {
+      writer.finish();
+      closeWriter();
+      Path file = files.getLast();
+      database
+          .survey()
+          .addStaged(file, inFile.profile(file.toFile().length()), inFile.memoryBytes());
+    }
+  }
+
+  private void closeWriter() {
+    if (writer != null) {
+      NativeLeakDetector.close(writer);
+      writer = null;
     }
   }
 
@@ -199,17 +167,13 @@ final class SstWriter implements SortedRowWriter {
   }
 
   private void run(NativeStep step) {
-    boolean done = false;
+    state = State.BROKEN; // unless the step completes
     try {
       step.run();
-      done = true;
     } catch (RocksDBException e) {
-      throw RocksDbErrors.translate(OPERATION, e);
-    } finally {
-      if (!done) {
-        state = State.BROKEN;
-      }
+      throw RocksDbErrors.translate("write SST files", e);
     }
+    state = State.OPEN;
   }
 
   /** Counts the rows of one file. Each row weighs as much as it fills of a block. */

@@ -13,7 +13,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -108,16 +107,11 @@ final class WalVerifier {
 
   /** Returns the logs, oldest first. Their numbers have six digits or more. */
   static List<Path> files(Path directory) throws IOException {
-    try (Stream<Path> all = Files.list(directory)) {
-      return all.filter(file -> NAME.matcher(file.getFileName().toString()).matches())
-          .sorted(Comparator.comparingLong(WalVerifier::number))
-          .toList();
-    }
-  }
-
-  private static long number(Path file) {
-    String name = file.getFileName().toString();
-    return Long.parseLong(name.substring(0, name.indexOf('.')));
+    return RocksDbDirectory.list(directory).stream()
+        .filter(NAME.asMatchPredicate())
+        .sorted(Comparator.comparingInt(String::length))
+        .map(directory::resolve)
+        .toList();
   }
 
   /** Reads a log or a MANIFEST, up to the length that it has now. */

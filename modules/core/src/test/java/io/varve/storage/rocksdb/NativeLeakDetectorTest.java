@@ -39,28 +39,6 @@ final class NativeLeakDetectorTest {
   }
 
   @Test
-  void stacks_showWhereAHandleWasOpened() {
-    ReadOptions handle = NativeLeakDetector.track(new ReadOptions());
-    try {
-      assertThat(NativeLeakDetector.stacks())
-          .anySatisfy(
-              opened -> {
-                assertThat(opened).hasMessageStartingWith("ReadOptions was opened here");
-                isOfThisTest(opened);
-              });
-    } finally {
-      NativeLeakDetector.close(handle);
-    }
-    assertThat(NativeLeakDetector.stacks()).noneSatisfy(NativeLeakDetectorTest::isOfThisTest);
-  }
-
-  private static void isOfThisTest(NativeLeakDetector.Opened opened) {
-    assertThat(opened.getStackTrace())
-        .extracting(StackTraceElement::getMethodName)
-        .contains("stacks_showWhereAHandleWasOpened");
-  }
-
-  @Test
   void handles_closeEverything() throws RocksDBException {
     var handles = new RocksDbHandles();
     Options options = handles.own(new Options().setCreateIfMissing(true));

@@ -190,16 +190,10 @@ final class RocksDbOptionsFactoryTest {
   }
 
   private void ingestTwoRows(RocksDbDatabase database) {
-    var barrier = new CloseBarrier();
+
     String prefix = directory.resolve("test-").toString();
     try (var ingest =
-        new RocksDbIngest(
-            database.ingestTarget(VERSIONS),
-            prefix,
-            barrier,
-            barrier.enter(),
-            new FirstCorruption(),
-            () -> {})) {
+        new RocksDbIngest(database, VERSIONS, prefix, () -> {}, new FirstCorruption(), () -> {})) {
       ingest.put(RocksDbTestStore.key(1), new byte[10_000]); // compresses
       ingest.put(RocksDbTestStore.key(2), new byte[10_000]);
       ingest.commit();
