@@ -67,7 +67,13 @@ public interface CommitLog extends AutoCloseable {
    * Returns the commit with the given {@code revision}, or null if this log has no record with that
    * revision or the record is not a commit.
    */
-  @Nullable Commit get(long revision);
+  default @Nullable Commit get(long revision) {
+    try (LogCursor cursor = readAfter(revision - 1)) {
+      return cursor.next() instanceof Commit commit && commit.revision() == revision
+          ? commit
+          : null;
+    }
+  }
 
   /**
    * Removes parts of the log, such as files, that hold only records up to {@code revision} and

@@ -87,12 +87,20 @@ public final class DeferredCommitLog implements CommitLog {
   public long sync(long upTo) {
     moving.lock();
     try {
-      List<LogRecord> records = upTo(upTo);
+      long written = delegate.bounds().last();
+      List<LogRecord> records =
+          heap().stream()
+              .filter(logged -> logged.revision() > written && logged.revision() <= upTo)
+              .toList();
       if (!records.isEmpty()) {
         var _ = delegate.write(records);
       }
       durable = delegate.sync(upTo);
-      forget(durable);
+      synchronized (waiting) {
+        while (!waiting.isEmpty() && waiting.getFirst().revision() <= durable) {
+          waiting.removeFirst();
+        }
+      }
       return durable;
     } catch (RuntimeException e) {
       failure = e;
@@ -102,28 +110,9 @@ public final class DeferredCommitLog implements CommitLog {
     }
   }
 
-  /** The records up to {@code upTo} that are in the heap and not in the delegate. */
-  private List<LogRecord> upTo(long upTo) {
-    long written = delegate.bounds().last();
-    synchronized (waiting) {
-      return waiting.stream()
-          .filter(logged -> logged.revision() > written && logged.revision() <= upTo)
-          .toList();
-    }
-  }
-
-  private void forget(long upTo) {
-    synchronized (waiting) {
-      while (!waiting.isEmpty() && waiting.getFirst().revision() <= upTo) {
-        waiting.removeFirst();
-      }
-    }
-  }
-
   @Override
   public LogCursor readAfter(long revision) {
-    List<LogRecord> inHeap = heap();
-    return new Cursor(revision, delegate.readAfter(revision), inHeap.iterator());
+    return new Cursor(revision);
   }
 
   private List<LogRecord> heap() {
@@ -138,10 +127,10 @@ public final class DeferredCommitLog implements CommitLog {
     private long after;
     private Iterator<LogRecord> inHeap;
 
-    private Cursor(long after, LogCursor written, Iterator<LogRecord> inHeap) {
+    private Cursor(long after) {
       this.after = after;
-      this.written = written;
-      this.inHeap = inHeap;
+      this.inHeap = heap().iterator();
+      this.written = delegate.readAfter(after);
     }
 
     @Override

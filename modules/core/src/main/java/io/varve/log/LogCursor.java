@@ -17,5 +17,5 @@ public interface LogCursor extends AutoCloseable {
   }
 
   @Override
-  void close();
+  default void close() {}
 }

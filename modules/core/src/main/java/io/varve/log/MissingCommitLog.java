@@ -1,19 +1,26 @@
 package io.varve.log;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Stands in for a log that is missing, so that the flushed part of the store can be read. Holds no
  * records and accepts no writes. Thread-safe.
- *
- * @param base the revision up to which the store has all commits
- * @param baseTimeMs when that revision was made
  */
-public record MissingCommitLog(long base, long baseTimeMs) implements CommitLog {
+public sealed class MissingCommitLog implements CommitLog permits DiscardingCommitLog {
+  private volatile LogBounds bounds;
+
+  /** Creates the log of a store that has all commits up to {@code base}, made at this time. */
+  public MissingCommitLog(long base, long baseTimeMs) {
+    bounds = new LogBounds(base, 0, base, base, baseTimeMs);
+  }
+
+  final void skipTo(LogRecord last) {
+    bounds = new LogBounds(last.revision(), 0, last.revision(), last.revision(), last.timeMs());
+  }
+
   @Override
   public LogBounds bounds() {
-    return new LogBounds(base, 0, base, base, baseTimeMs);
+    return bounds;
   }
 
   @Override
@@ -33,22 +40,7 @@ public record MissingCommitLog(long base, long baseTimeMs) implements CommitLog 
 
   @Override
   public LogCursor readAfter(long revision) {
-    return new LogCursor() {
-      @Override
-      public @Nullable LogRecord next() {
-        return null;
-      }
-
-      @Override
-      public void close() {
-        // There is nothing to close.
-      }
-    };
-  }
-
-  @Override
-  public @Nullable Commit get(long revision) {
-    return null;
+    return () -> null;
   }
 
   @Override

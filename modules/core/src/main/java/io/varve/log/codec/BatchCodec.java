@@ -101,15 +101,6 @@ public final class BatchCodec {
     target.putInt(start, target.position() - start - RECORD_HEAD_BYTES);
   }
 
-  /**
-   * Copies a record into a batch, either after the previous record or at the offset {@link
-   * #HEAD_BYTES}.
-   */
-  public static void copy(ByteBuffer target, RawRecord copied) {
-    ByteBuffer bytes = copied.bytes();
-    target.putInt(bytes.remaining() - Long.BYTES).put(bytes.duplicate());
-  }
-
   /** Writes the head and the padding of a batch whose records end at the position. */
   public static void close(
       ByteBuffer target, int start, long nonce, long position, long synced, int kind, int count) {
@@ -226,17 +217,11 @@ public final class BatchCodec {
   }
 
   /**
-   * A record that is not decoded.
+   * A record of which only the head is decoded.
    *
-   * @param head the decoded head of the record
-   * @param bytes the revision followed by the whole record; valid until the reader of its batch is
-   *     used again
+   * @param bytes the record as it is in a batch; valid until the reader of that batch is used again
    */
-  public record RawRecord(LogRecordCodec.Head head, ByteBuffer bytes) {
-    public int length() {
-      return Integer.BYTES + bytes.remaining();
-    }
-  }
+  public record RawRecord(LogRecordCodec.Head head, ByteBuffer bytes) {}
 
   /** Reads the records of a batch, one after the other. */
   public static final class Records {
@@ -270,9 +255,7 @@ public final class BatchCodec {
     /** The next record, of which only the head is decoded. Throws as {@link #next} does. */
     public RawRecord nextRaw() {
       int start = bytes.position();
-      LogRecordCodec.Head head = nextHead();
-      int length = bytes.position() - start - Integer.BYTES;
-      return new RawRecord(head, bytes.slice(start + Integer.BYTES, length));
+      return new RawRecord(nextHead(), bytes.slice(start, bytes.position() - start));
     }
 
     /** The head of the next record; skips the rest. Throws as {@link #next} does. */

@@ -16,7 +16,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -291,13 +290,11 @@ public final class LogRecordCodec {
   private static List<Write> operations(ByteBuffer record) {
     int count = Varints.getLength(record); // every operation takes more than one byte
     if (count >= SortedWrites.MIN_WRITES) {
-      int start = record.position();
-      List<Write> run =
-          PackedWrites.ofSorted(count, Stream.generate(() -> operation(record)).iterator());
-      if (run != null) {
-        return run;
+      var run = new RunBuilder();
+      for (int i = 0; i < count; i++) {
+        run.add(operation(record));
       }
-      record.position(start);
+      return run.build();
     }
     List<Write> writes = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {

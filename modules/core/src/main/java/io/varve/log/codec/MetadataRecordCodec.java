@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,7 +82,8 @@ final class MetadataRecordCodec {
           new FieldWriter().range(order.range()).number(order.upTo()).toBytes();
       case LogRecord.SafePointChange change -> new FieldWriter().number(change.upTo()).toBytes();
       case LogRecord.MirrorsChange change -> {
-        byte[] name = new FieldWriter().bytes(utf8(change.resetMirror()), 0).toBytes();
+        byte[] name =
+            new FieldWriter().text(Objects.requireNonNullElse(change.resetMirror(), "")).toBytes();
         byte[] ranges = MirroredRangeCodec.encode(change.ranges());
         yield ByteBuffer.allocate(name.length + ranges.length).put(name).put(ranges).array();
       }
@@ -98,7 +100,7 @@ final class MetadataRecordCodec {
             | (hold.isPartial() ? PARTIAL : 0)
             | (hold.isTag() ? TAG : 0);
     byte[] keys = RetentionCodec.encodeKeysAndTag(hold);
-    byte[] label = utf8(hold.label());
+    byte[] label = Objects.requireNonNullElse(hold.label(), "").getBytes(StandardCharsets.UTF_8);
     return ByteBuffer.allocate(HELD_BYTES + keys.length + label.length)
         .putLong(id)
         .put((byte) flags)
@@ -120,9 +122,15 @@ final class MetadataRecordCodec {
     long timeMs = head.timeMs();
     try {
       return switch (head.kind()) {
-        case KIND_HOLD -> readHold(head, rest);
-        case KIND_SECRET ->
-            new LogRecord.PageTokenSecret(revision, previous, timeMs, remaining(rest));
+        case KIND_HOLD -> {
+          String id = HexFormat.of().toHexDigits(rest.getLong());
+          yield new LogRecord.HoldChange(revision, previous, timeMs, id, hold(revision, id, rest));
+        }
+        case KIND_SECRET -> {
+          byte[] secret = new byte[Math.max(1, rest.remaining())]; // none is a truncated record
+          rest.get(secret);
+          yield new LogRecord.PageTokenSecret(revision, previous, timeMs, secret);
+        }
         case KIND_RETENTION -> {
           int keepVersions = Math.toIntExact(Varints.get(rest));
           Duration keepAge = Duration.ofMillis(Varints.get(rest));
@@ -158,23 +166,14 @@ final class MetadataRecordCodec {
     }
   }
 
-  private static LogRecord readHold(LogRecordCodec.Head head, ByteBuffer rest) {
-    String id = HexFormat.of().toHexDigits(rest.getLong());
+  private static @Nullable Hold hold(long ofRecord, String id, ByteBuffer rest) {
     int flags = rest.get();
-    Hold hold =
-        flags == RELEASED
-            ? null
-            : switch (flags & ~TAG) {
-              case HELD, HELD_WITH_LABEL, HELD | PARTIAL, HELD_WITH_LABEL | PARTIAL ->
-                  hold(id, rest, flags);
-              default ->
-                  throw LogRecordCodec.corrupted(
-                      head.revision(), "has unknown flags " + flags, null);
-            };
-    return new LogRecord.HoldChange(head.revision(), head.previous(), head.timeMs(), id, hold);
-  }
-
-  private static Hold hold(String id, ByteBuffer rest, int flags) {
+    int state = flags & ~(PARTIAL | TAG);
+    if (flags == RELEASED) {
+      return null;
+    } else if (state != HELD && state != HELD_WITH_LABEL) {
+      throw LogRecordCodec.corrupted(ofRecord, "has unknown flags " + flags, null);
+    }
     Revision revision = new Revision(rest.getLong());
     Instant createdAt = Instant.ofEpochMilli(rest.getLong());
     Instant expiresAt = Instant.ofEpochMilli(rest.getLong());
@@ -183,19 +182,6 @@ final class MetadataRecordCodec {
     String label =
         (flags & HELD_WITH_LABEL) == 0 ? null : StandardCharsets.UTF_8.decode(rest).toString();
     return new Hold(id, revision, keys, label, createdAt, expiresAt, tag);
-  }
-
-  private static byte[] remaining(ByteBuffer rest) {
-    if (!rest.hasRemaining()) {
-      throw new BufferUnderflowException();
-    }
-    byte[] bytes = new byte[rest.remaining()];
-    rest.get(bytes);
-    return bytes;
-  }
-
-  private static byte[] utf8(@Nullable String text) {
-    return text == null ? new byte[0] : text.getBytes(StandardCharsets.UTF_8);
   }
 
   private static IllegalStateException notMetadata() {

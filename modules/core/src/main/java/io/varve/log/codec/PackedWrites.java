@@ -8,7 +8,6 @@ import io.varve.model.KeyRange;
 import io.varve.model.Value;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.ObjIntConsumer;
@@ -66,20 +65,6 @@ public final class PackedWrites extends SortedWrites {
     return addresses.length == 0
         ? List.of()
         : new PackedWrites(new PageReader(pages.copy(), addresses));
-  }
-
-  /** Packs {@code count} writes, at least one. Returns null unless their keys rise. */
-  public static @Nullable PackedWrites ofSorted(int count, Iterator<Write> sorted) {
-    var pages = new WritePages();
-    long[] addresses = new long[count];
-    for (int i = 0; i < count; i++) {
-      Write write = sorted.next();
-      if (i > 0 && pages.compare(addresses[i - 1], write.key()) >= 0) {
-        return null;
-      }
-      addresses[i] = pages.add(write.key(), write.value());
-    }
-    return new PackedWrites(new PageReader(pages, addresses));
   }
 
   /** Makes the summary of a run from its writes, in order. Used by one thread. */

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
@@ -36,11 +37,6 @@ public final class RecordStreams {
    * @param total the number of writes in the commit
    */
   public record Block(int offset, PageReader writes, int total) {}
-
-  /** Receives the blocks of a commit in order. */
-  public interface BlockSink {
-    void accept(Block block);
-  }
 
   /** Returns the bytes of the records. */
   public static InputStream encode(List<? extends LogRecord> records) {
@@ -65,7 +61,7 @@ public final class RecordStreams {
       return RecordListCodec.read(ByteBuffer.wrap(source.readNBytes(length))).getFirst();
     }
     RunBuilder run = new RunBuilder();
-    BlockSink sink =
+    Consumer<Block> sink =
         block -> {
           for (int i = 0; i < block.writes.addresses().length; i++) {
             run.add(new Write(block.writes.key(i), block.writes.value(i)));
@@ -74,9 +70,12 @@ public final class RecordStreams {
     return readInBlocks(source, head, length, sink).with(run.build());
   }
 
-  /** Passes the writes of a commit to {@code sink}, and returns the commit without them. */
+  /**
+   * Passes the writes of a commit to {@code sink} in order, and returns the commit without them.
+   */
   public static Commit readInBlocks(
-      InputStream source, LogRecordCodec.Head head, int length, BlockSink sink) throws IOException {
+      InputStream source, LogRecordCodec.Head head, int length, Consumer<Block> sink)
+      throws IOException {
     Copier in = new Copier(source, length);
     in.copy(BatchCodec.RECORD_HEAD_BYTES + 1 + Long.BYTES);
     var _ = in.number();

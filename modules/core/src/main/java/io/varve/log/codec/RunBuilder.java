@@ -23,10 +23,6 @@ public final class RunBuilder {
     addresses[count++] = pages.add(write.key(), write.value());
   }
 
-  public int size() {
-    return count;
-  }
-
   /** Returns the writes, as {@link SortedWrites} if their keys rise. */
   public List<Write> build() {
     return isSorted

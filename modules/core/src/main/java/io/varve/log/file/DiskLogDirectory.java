@@ -5,8 +5,6 @@ import io.varve.model.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Stores logs in a directory of the file system, which is created together with the first log.
@@ -38,12 +36,8 @@ public record DiskLogDirectory(Path directory) implements LogDirectory {
     if (!Files.isDirectory(doomed) || LogLock.isOpenElsewhere(directory, name)) {
       return;
     }
-    List<Path> files;
-    try (Stream<Path> found = Files.list(doomed)) {
-      files = found.toList();
-    }
-    for (Path file : files) {
-      Files.delete(file);
+    for (String file : new DiskLogFiles(doomed).list()) {
+      Files.delete(doomed.resolve(file));
     }
     Files.delete(doomed);
     LogLock.deleteIfUnheld(directory, name);

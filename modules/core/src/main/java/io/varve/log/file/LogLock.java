@@ -39,26 +39,20 @@ record LogLock(Path file, FileChannel channel) implements LogDirectory.Claim {
   static synchronized LogLock acquire(Path directory, String log) throws IOException {
     DurableFiles.createDirectories(directory);
     Path file = file(directory, log);
-    if (!CLAIMED.add(file)) {
+    if (CLAIMED.contains(file)) {
       throw StoreErrors.logLocked(directory.toString());
     }
-    FileChannel channel = null;
-    boolean isTaken = false;
+    var channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
-      channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-      isTaken = channel.tryLock() != null;
-      if (!isTaken) {
+      if (channel.tryLock() == null) {
         throw StoreErrors.logLocked(directory.toString());
       }
-      return new LogLock(file, channel);
-    } finally {
-      if (!isTaken) {
-        CLAIMED.remove(file);
-        if (channel != null) {
-          channel.close();
-        }
-      }
+    } catch (IOException | RuntimeException e) {
+      channel.close();
+      throw e;
     }
+    CLAIMED.add(file);
+    return new LogLock(file, channel);
   }
 
   /** Whether another process has claimed a log. */

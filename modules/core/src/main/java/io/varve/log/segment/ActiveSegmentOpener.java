@@ -1,6 +1,5 @@
 package io.varve.log.segment;
 
-import io.varve.log.LogIdentity;
 import io.varve.log.codec.BatchCodec;
 import io.varve.log.codec.BatchCodec.RawRecord;
 import io.varve.log.codec.LogRecordCodec;
@@ -36,101 +35,79 @@ final class ActiveSegmentOpener {
 
   private final LogFiles files;
   private final LogSettings settings;
-  private final LogRecovery.Recovered found;
-  private final SegmentChain chain;
 
-  /** The segment that is appended to, and the file to write it with. */
-  record ActiveSegment(Segment segment, LogFile file) {}
+  /**
+   * The segments that stay, with the active one at the end, and the file to write that one with.
+   */
+  record Opened(SegmentChain chain, LogFile file) {}
 
-  /** The segments that stay, with the active one at the end. */
-  record Opened(SegmentChain chain, ActiveSegment first) {}
-
-  ActiveSegmentOpener(LogFiles files, LogSettings settings, LogRecovery.Recovered found) {
+  ActiveSegmentOpener(LogFiles files, LogSettings settings) {
     this.files = files;
     this.settings = settings;
-    this.found = found;
-    this.chain = new SegmentChain(found.segments());
   }
 
-  /** Makes the first segment of a new log. */
-  static Opened create(LogFiles files, LogSettings settings, long base, long baseTimeMs)
-      throws IOException {
-    requireNone(files, settings.identity());
-    SegmentHeader header = header(settings, 1, new LogPosition(0, base, baseTimeMs), 0, 0);
-    ActiveSegment first = createSegment(files, settings, header, null, 0);
-    return new Opened(new SegmentChain(List.of(first.segment())), first);
+  /** Makes the first segment of a new log. Throws {@code STORAGE_CORRUPTED} if there is one. */
+  Opened create(long base, long baseTimeMs) throws IOException {
+    for (String name : files.list()) {
+      if (SegmentName.parse(name) != null) {
+        String log = settings.identity().directoryName();
+        throw StoreErrors.corrupted(
+            "the new log " + log + " has segment " + name + " already.", null);
+      }
+    }
+    return createSegment(List.of(), header(base, baseTimeMs, 0, 0), null, 0);
   }
 
   /**
    * Continues the log after its last record. If {@code base} is above the last record, the log
    * starts anew after {@code base}.
    */
-  Opened run(long base) throws IOException {
-    long last = chain.last().last();
-    Invariant.check(base >= last, "the log must not begin below its end", last, base);
-    List<Segment> segments = new ArrayList<>();
-    ActiveSegment first;
-    if (base > last) {
-      first = startEmpty(base);
-    } else {
-      first = resume();
-      segments.addAll(retainedBefore(first.segment().header()));
-    }
-    segments.add(first.segment());
+  Opened resume(LogRecovery.Recovered found, long base) throws IOException {
+    Segment last = found.segments().getLast();
+    Invariant.check(base >= last.last(), "the log must not begin below its end", last.last(), base);
+    Opened opened =
+        base > last.last()
+            ? createSegment(List.of(), header(base, last.lastTimeMs(), 0, 0), null, 0)
+            : copyUnflushed(found.segments(), found.writeAfter(), found.writeFrom());
     try {
-      for (Segment segment : chain.all()) {
+      for (Segment segment : found.segments()) {
         segment.closeReading();
       }
-      removeAllBut(segments);
+      removeAllBut(opened.chain.all(), found);
     } catch (IOException | RuntimeException e) {
-      first.file().close();
+      opened.file.close();
       throw e;
     }
-    return new Opened(new SegmentChain(segments), first);
+    return opened;
   }
 
-  private ActiveSegment startEmpty(long base) throws IOException {
-    LogPosition position = new LogPosition(0, base, chain.last().lastTimeMs());
-    SegmentHeader header = header(settings, nextSequence(), position, 0, 0);
-    return createSegment(files, settings, header, null, 0);
-  }
-
-  private ActiveSegment resume() throws IOException {
-    SegmentHeader old = found.segments().get(found.writeAfter()).header();
-    LogPosition from = found.writeFrom();
+  private Opened copyUnflushed(List<Segment> all, int first, LogPosition from) throws IOException {
+    Segment holder = all.get(first);
+    SegmentHeader old = holder.header();
     // An empty segment is replaced, so that starts without writes leave no files behind.
-    boolean isEmpty = from.position() == SegmentHeader.BYTES;
     SegmentHeader header =
-        header(
-            settings,
-            nextSequence(),
-            from,
-            isEmpty ? old.predecessor() : old.nonce(),
-            isEmpty ? old.predecessorEnd() : from.position());
-    long bytes = -from.position();
-    for (Segment segment : chain.all().subList(found.writeAfter(), chain.all().size())) {
-      bytes += segment.end();
+        from.position() == SegmentHeader.BYTES
+            ? header(from.revision(), from.timeMs(), old.predecessor(), old.predecessorEnd())
+            : header(from.revision(), from.timeMs(), old.nonce(), from.position());
+    List<Segment> retained = new ArrayList<>(all.subList(0, first));
+    if (old.nonce() == header.predecessor()) {
+      retained.add(new Segment(files, old, holder.fileBytes(), from));
     }
-    SegmentRecycler none = new SegmentRecycler(settings, null);
-    Segment holder = chain.all().get(found.writeAfter());
-    try (SegmentedCursor records = new SegmentedCursor(chain, none, holder, from)) {
-      return createSegment(files, settings, header, records, bytes);
+    long bytes = all.stream().skip(first).mapToLong(Segment::end).sum() - from.position();
+    try (var records = new SegmentedCursor(new SegmentChain(all), holder, from)) {
+      return createSegment(retained, header, records, bytes);
     }
   }
 
-  private static SegmentHeader header(
-      LogSettings settings,
-      long sequence,
-      LogPosition base,
-      long predecessor,
-      long predecessorEnd) {
+  private SegmentHeader header(long base, long timeMs, long predecessor, long predecessorEnd)
+      throws IOException {
     return new SegmentHeader(
         settings.identity(),
-        sequence,
+        nextSequence(),
         settings.nextNonce(),
-        base.revision(),
-        base.timeMs(),
-        base.revision(),
+        base,
+        timeMs,
+        base,
         predecessor,
         predecessorEnd);
   }
@@ -145,17 +122,8 @@ final class ActiveSegmentOpener {
     return highest + 1;
   }
 
-  private List<Segment> retainedBefore(SegmentHeader first) {
-    List<Segment> all = found.segments();
-    Segment holder = all.get(found.writeAfter());
-    List<Segment> retained = new ArrayList<>(all.subList(0, found.writeAfter()));
-    if (holder.header().nonce() == first.predecessor()) {
-      retained.add(new Segment(files, holder.header(), holder.fileBytes(), found.writeFrom()));
-    }
-    return retained;
-  }
-
-  private void removeAllBut(List<Segment> retained) throws IOException {
+  private void removeAllBut(List<Segment> retained, LogRecovery.Recovered found)
+      throws IOException {
     List<String> names = retained.stream().map(Segment::name).toList();
     for (String name : files.list()) {
       if (names.contains(name)) {
@@ -172,18 +140,14 @@ final class ActiveSegmentOpener {
   }
 
   /**
-   * Creates the segment. The segment is as large as the records need, so it is small if there are
-   * few records.
+   * Creates the segment that follows the retained ones. It is as large as the records need, so it
+   * is small if there are few records.
    *
    * @param records the records to copy, or null for none
    * @param bytes the size of their batches in the old segments
    */
-  private static ActiveSegment createSegment(
-      LogFiles files,
-      LogSettings settings,
-      SegmentHeader header,
-      @Nullable SegmentedCursor records,
-      long bytes)
+  private Opened createSegment(
+      List<Segment> retained, SegmentHeader header, @Nullable SegmentedCursor records, long bytes)
       throws IOException {
     String name = SegmentName.of(header);
     String temporary = name + SegmentName.TEMPORARY;
@@ -196,86 +160,44 @@ final class ActiveSegmentOpener {
     try {
       SegmentPreallocator.fill(file, size, () -> false);
       file.write(header.encode(), 0);
-      LogPosition end =
-          records == null
-              ? LogPosition.startOf(header)
-              : new RecordCopier(header, file).copy(records);
+      LogPosition end = records == null ? LogPosition.startOf(header) : copy(records, header, file);
       file.force();
       file.close();
       files.rename(temporary, name);
       files.syncDirectory();
-      return new ActiveSegment(new Segment(files, header, size, end), files.open(name));
+      List<Segment> segments = new ArrayList<>(retained);
+      segments.add(new Segment(files, header, size, end));
+      return new Opened(new SegmentChain(segments), files.open(name));
     } catch (IOException | RuntimeException e) {
       SegmentPreallocator.discard(files, file, temporary, e);
       throw e;
     }
   }
 
-  /** Throws {@code STORAGE_CORRUPTED} if there is a segment already. */
-  private static void requireNone(LogFiles files, LogIdentity identity) throws IOException {
-    for (String name : files.list()) {
-      if (SegmentName.parse(name) != null) {
-        throw StoreErrors.corrupted(
-            "the new log " + identity.directoryName() + " has segment " + name + " already.", null);
-      }
-    }
-  }
-
-  /** Copies records as they are into a new segment, in batches of a megabyte. */
-  private static final class RecordCopier {
-    private final SegmentHeader header;
-    private final LogFile file;
-    private ByteBuffer buffer = ByteBuffer.allocate(BATCH_BYTES);
-    private LogPosition end;
-
-    RecordCopier(SegmentHeader header, LogFile file) {
-      this.header = header;
-      this.file = file;
-      this.end = LogPosition.startOf(header);
-    }
-
-    /** Returns the position after the last record. */
-    LogPosition copy(SegmentedCursor records) throws IOException {
-      LogRecordCodec.Head last = null;
+  /** Copies records as they are, in batches of a megabyte. Returns the position after the last. */
+  private static LogPosition copy(SegmentedCursor records, SegmentHeader header, LogFile file)
+      throws IOException {
+    LogPosition end = LogPosition.startOf(header);
+    ByteBuffer batch = ByteBuffer.allocate(BATCH_BYTES);
+    for (RawRecord next = records.nextRaw(); next != null; ) {
+      int least = BatchCodec.HEAD_BYTES + next.bytes().remaining() + BatchCodec.ALIGNMENT;
+      batch = batch.capacity() < least ? ByteBuffer.allocate(least) : batch;
+      batch.clear().position(BatchCodec.HEAD_BYTES);
+      LogRecordCodec.Head last;
       int count = 0;
-      buffer.clear().position(BatchCodec.HEAD_BYTES);
-      for (RawRecord logged = records.nextRaw(); logged != null; logged = records.nextRaw()) {
-        if (last != null && buffer.remaining() < logged.length() + BatchCodec.ALIGNMENT) {
-          write(last, count);
-          count = 0;
-        }
-        ensureCapacity(logged.length());
-        BatchCodec.copy(buffer, logged);
-        last = logged.head();
+      do {
+        batch.put(next.bytes());
+        last = next.head();
         count++;
-      }
-      if (last != null) {
-        write(last, count);
-      }
-      return end;
-    }
-
-    /** Enlarges the buffer for a record that is larger than a batch. */
-    private void ensureCapacity(int length) {
-      if (buffer.remaining() < length + BatchCodec.ALIGNMENT) {
-        buffer = ByteBuffer.allocate(BatchCodec.HEAD_BYTES + length + BatchCodec.ALIGNMENT);
-        buffer.position(BatchCodec.HEAD_BYTES);
-      }
-    }
-
-    private void write(LogRecordCodec.Head last, int count) throws IOException {
+        next = records.nextRaw();
+      } while (next != null
+          && next.bytes().remaining() + BatchCodec.ALIGNMENT <= batch.remaining());
+      long at = end.position();
       BatchCodec.close(
-          buffer,
-          0,
-          header.nonce(),
-          end.position(),
-          header.synced(),
-          BatchCodec.KIND_RECORDS,
-          count);
-      int bytes = buffer.position();
-      file.write(buffer.flip(), end.position());
-      end = new LogPosition(end.position() + bytes, last.revision(), last.timeMs());
-      buffer.clear().position(BatchCodec.HEAD_BYTES);
+          batch, 0, header.nonce(), at, header.synced(), BatchCodec.KIND_RECORDS, count);
+      end = new LogPosition(at + batch.position(), last.revision(), last.timeMs());
+      file.write(batch.flip(), at);
     }
+    return end;
   }
 }

@@ -1,10 +1,16 @@
 package io.varve.log.segment;
 
 import io.varve.log.LogIdentity;
+import io.varve.log.codec.BatchCodec;
+import io.varve.log.codec.LogRecordCodec;
+import io.varve.log.codec.RecordBatch;
+import io.varve.log.file.LogFile;
 import io.varve.log.file.LogFiles;
 import io.varve.model.StoreErrors;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,26 +35,39 @@ final class LogRecovery {
    * store has their data in SST files, so damage there loses no commit.
    */
   private final LogFiles files;
+  private final LogIdentity identity;
   private final FlushState start;
-  private final List<SegmentFile> found;
-  private final SegmentLoader chain;
 
-  private final List<Segment> segments = new ArrayList<>();
-  private @Nullable String damage;
+  /** The segment files of the log, oldest first. */
+  private final List<SegmentFile> found = new ArrayList<>();
+
+  /** Why the segments after the last found segment are missing, or null. */
+  private @Nullable String newestDamage;
 
   /** The newest revision that the scanned segments say was on stable storage. */
   private long claimed;
 
+  private final List<Segment> segments = new ArrayList<>();
+  private final List<String> leftOver = new ArrayList<>();
+  private @Nullable String damage;
   private int writeAfter = -1;
   private LogPosition writeFrom = new LogPosition(0, 0, 0);
   private @Nullable String passedDamage;
 
-  private LogRecovery(LogFiles files, SegmentLoader chain, FlushState start) {
+  /**
+   * A file that belongs to the log.
+   *
+   * @param problem why records are missing between the previous segment and this one, or null
+   */
+  private record SegmentFile(SegmentHeader header, long size, @Nullable String problem) {}
+
+  private record Candidate(
+      String name, SegmentName parts, @Nullable SegmentHeader header, long size) {}
+
+  LogRecovery(LogFiles files, LogIdentity identity, FlushState start) {
     this.files = files;
-    this.chain = chain;
-    this.found = chain.segments();
+    this.identity = identity;
     this.start = start;
-    this.passedDamage = chain.oldestDamage();
   }
 
   /**
@@ -72,51 +91,137 @@ final class LogRecovery {
       @Nullable String passedDamage) {}
 
   /** Throws {@code STORAGE_CORRUPTED} if there is no segment of this log at all. */
-  static Recovered run(LogFiles files, LogIdentity identity, FlushState start) throws IOException {
-    SegmentLoader chain = SegmentLoader.read(files, identity);
-    if (chain.segments().isEmpty()) {
-      String why = chain.newestDamage();
+  Recovered run() throws IOException {
+    String gap = null;
+    for (Candidate candidate : candidates()) {
+      gap = link(candidate, gap);
+    }
+    if (found.isEmpty()) {
       throw StoreErrors.corrupted(
-          "the log "
-              + identity.directoryName()
-              + " is missing: "
-              + (why == null ? "there is no segment." : why),
+          "the log %s is missing: %s"
+              .formatted(identity.directoryName(), gap == null ? "there is no segment." : gap),
           null);
     }
-    return new LogRecovery(files, chain, start).recover();
-  }
-
-  private Recovered recover() throws IOException {
-    int from = firstToScan();
+    pass(gap);
+    int from = found.size() - 1;
+    while (from > 0 && found.get(from).header().base() > start.flushed()) {
+      from--;
+    }
     for (int i = 0; i < from; i++) {
       addUnread(i);
     }
     for (int i = from; i < found.size() && scan(i); i++) {
       // goes on while the log does
     }
-    if (segments.size() == found.size() && chain.newestDamage() != null) {
-      damage = chain.newestDamage();
+    if (segments.size() == found.size() && newestDamage != null) {
+      damage = newestDamage;
     }
     if (start.isAllFlushed() && Math.max(claimed, segments.getLast().last()) == start.flushed()) {
       pass(damage); // whatever is missing at the end had no later record
       damage = null;
     }
-    return new Recovered(
-        List.copyOf(segments), damage, writeAfter, writeFrom, chain.leftOver(), passedDamage);
+    return new Recovered(segments, damage, writeAfter, writeFrom, leftOver, passedDamage);
+  }
+
+  /** The files that have the name of a segment, newest first. */
+  private List<Candidate> candidates() throws IOException {
+    List<Candidate> candidates = new ArrayList<>();
+    for (String name : files.list()) {
+      SegmentName parts = SegmentName.parse(name);
+      if (parts != null) {
+        candidates.add(candidate(name, parts));
+      } else if (name.endsWith(SegmentName.TEMPORARY)) {
+        leftOver.add(name);
+      }
+    }
+    candidates.sort(
+        Comparator.comparingLong((Candidate candidate) -> candidate.parts.sequence())
+            .thenComparingLong(candidate -> candidate.parts.base())
+            .reversed());
+    return candidates;
+  }
+
+  private Candidate candidate(String name, SegmentName parts) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.BYTES);
+    try (LogFile file = files.openToRead(name)) {
+      file.read(bytes, 0);
+      SegmentHeader header = SegmentHeader.decode(bytes.flip());
+      if (header == null) {
+        header = infer(file, parts);
+      }
+      boolean isOurs =
+          header != null
+              && header.identity().equals(identity)
+              && SegmentName.of(header).equals(name);
+      return new Candidate(name, parts, isOurs ? header : null, file.size());
+    }
+  }
+
+  /**
+   * Derives a damaged header from the name of its file and from its first batch, or returns null.
+   * Because the predecessor is unknown, the derived header names the segment's own nonce as the
+   * predecessor, which matches no older segment.
+   */
+  private @Nullable SegmentHeader infer(LogFile file, SegmentName name) throws IOException {
+    ByteBuffer mark = ByteBuffer.allocate(Long.BYTES);
+    file.read(mark, SegmentHeader.BYTES);
+    long nonce = BatchCodec.nonce(mark.getLong(0), SegmentHeader.BYTES);
+    RecordBatch batch = new BatchReader(file, nonce).read(SegmentHeader.BYTES, file.size());
+    if (batch == null || batch.count() == 0) {
+      return null;
+    }
+    LogRecordCodec.Head first = new BatchCodec.Records(batch).nextHead();
+    if (first.previous() != name.base()) {
+      return null; // a batch of an earlier use of the file
+    }
+    return new SegmentHeader(
+        identity,
+        name.sequence(),
+        nonce,
+        name.base(),
+        first.timeMs(),
+        Math.min(batch.synced(), name.base()),
+        nonce,
+        SegmentHeader.BYTES);
+  }
+
+  /**
+   * Adds the next older file if the newer one names it as its predecessor, or follows it after a
+   * gap. A file that newer files replace is a leftover of an interrupted start. Returns the reason
+   * for a gap before the oldest segment found so far, or null.
+   */
+  private @Nullable String link(Candidate candidate, @Nullable String problem) {
+    SegmentHeader newer = found.isEmpty() ? null : found.getFirst().header();
+    SegmentHeader header = candidate.header;
+    if (newer != null && (newer.predecessor() == 0 || isReplaced(candidate, newer))) {
+      leftOver.add(candidate.name);
+      return problem;
+    }
+    if (header == null) {
+      return "segment " + candidate.name + " has no header of this log.";
+    }
+    if (newer == null) {
+      newestDamage = problem;
+    } else if (header.nonce() != newer.predecessor()) {
+      String hole =
+          problem == null
+              ? "the segment before " + SegmentName.of(newer) + " is missing."
+              : problem;
+      SegmentFile holed = found.removeFirst();
+      found.addFirst(new SegmentFile(holed.header(), holed.size(), hole));
+    }
+    found.addFirst(new SegmentFile(header, candidate.size, null));
+    return null;
+  }
+
+  private static boolean isReplaced(Candidate candidate, SegmentHeader newer) {
+    SegmentHeader header = candidate.header;
+    boolean isNamed = header != null && header.nonce() == newer.predecessor();
+    return !isNamed && candidate.parts.base() >= newer.base();
   }
 
   private void pass(@Nullable String problem) {
     passedDamage = problem == null ? passedDamage : problem;
-  }
-
-  private int firstToScan() {
-    int from = 0;
-    for (int i = 1; i < found.size(); i++) {
-      if (found.get(i).header().base() <= start.flushed()) {
-        from = i;
-      }
-    }
-    return from;
   }
 
   /**
@@ -129,13 +234,18 @@ final class LogRecovery {
     LogPosition end =
         next.predecessor() == segment.header().nonce()
             ? new LogPosition(next.predecessorEnd(), next.base(), next.baseTimeMs())
-            : new SegmentScanner(files, segment, segment.size(), FlushState.NOTHING_FLUSHED)
-                .run()
-                .end();
+            : scanned(segment, segment.size(), FlushState.NOTHING_FLUSHED).end;
     if (end.revision() < next.base()) {
       pass(found.get(i + 1).problem());
     }
     add(segment, end);
+  }
+
+  private SegmentScanner scanned(SegmentFile segment, long limit, FlushState state)
+      throws IOException {
+    try (LogFile file = files.openToRead(SegmentName.of(segment.header()))) {
+      return new SegmentScanner(file, segment.header(), Math.min(limit, segment.size()), state);
+    }
   }
 
   private void add(SegmentFile segment, LogPosition end) {
@@ -150,51 +260,43 @@ final class LogRecovery {
     SegmentFile next = i + 1 < found.size() ? found.get(i + 1) : null;
     SegmentFile linked = next == null || next.problem() != null ? null : next;
     long limit = linked != null ? linked.header().predecessorEnd() : segment.size();
-    SegmentScanner.Scanned scan = new SegmentScanner(files, segment, limit, start).run();
-    add(segment, scan.end());
-    claimed = Math.max(claimed, scan.claimed());
-    if (scan.passedDamage()) {
+    SegmentScanner scan = scanned(segment, limit, start);
+    add(segment, scan.end);
+    claimed = Math.max(claimed, scan.claimed);
+    if (scan.passedDamage) {
       pass("segment " + name(i) + " is damaged or cut short, or the next one is missing.");
     }
     if (writeAfter < 0 || segment.header().base() <= start.flushed()) {
       writeAfter = i;
-      writeFrom = scan.settledEnd();
+      writeFrom = scan.settledEnd;
     }
     // A header that was inferred does not say where its predecessor ends.
     boolean isWhole = linked == null || scan.isWhole();
-    if (next != null && isWhole && scan.end().revision() == next.header().base()) {
+    if (next != null && isWhole && scan.end.revision() == next.header().base()) {
       return true;
     }
     damage = damageAfter(i, scan, next);
     return false;
   }
 
-  private @Nullable String damageAfter(
-      int i, SegmentScanner.Scanned scan, @Nullable SegmentFile next) throws IOException {
+  private @Nullable String damageAfter(int i, SegmentScanner scan, @Nullable SegmentFile next)
+      throws IOException {
     if (next != null && next.problem() != null) {
       claimed = Math.max(claimed, next.header().synced());
       return next.problem();
     }
-    if (next == null && scan.isSealed()) {
+    if (next == null && scan.isSealed) {
       return "the segment after " + name(i) + " is missing.";
     }
     for (int later = i + 1; later < found.size(); later++) {
       SegmentFile segment = found.get(later);
-      claimed =
-          Math.max(
-              claimed, new SegmentScanner(files, segment, segment.size(), start).run().claimed());
+      claimed = Math.max(claimed, scanned(segment, segment.size(), start).claimed);
     }
-    return claimed <= scan.end().revision()
+    return claimed <= scan.end.revision()
         ? null
-        : "segment "
-            + name(i)
-            + " of the log is damaged at byte "
-            + scan.end().position()
-            + ", after revision "
-            + scan.end().revision()
-            + "; revision "
-            + claimed
-            + " was on stable storage.";
+        : ("segment %s of the log is damaged at byte %s, after revision %s; revision %s was on"
+                + " stable storage.")
+            .formatted(name(i), scan.end.position(), scan.end.revision(), claimed);
   }
 
   private String name(int i) {

@@ -1,6 +1,7 @@
 package io.varve.log.segment;
 
 import io.varve.log.Commit;
+import io.varve.log.LogErrors;
 import io.varve.log.SortedWrites;
 import io.varve.log.codec.BatchCodec;
 import io.varve.log.codec.PackedWrites;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +81,7 @@ final class LoggedWrites extends SortedWrites {
   }
 
   /** Finds the blocks of a run that a segment already has. */
-  static final class Finder implements RecordStreams.BlockSink {
+  static final class Finder implements Consumer<RecordStreams.Block> {
     private final Segment segment;
     private final long recordPosition;
     private final List<Block> blocks = new ArrayList<>();
@@ -261,8 +263,7 @@ final class LoggedWrites extends SortedWrites {
         var _ = segment.unpin(); // the next trim removes the file if it was trimmed meanwhile
       }
     } catch (IOException e) {
-      throw StoreErrors.io(
-          "read segment " + segment.name() + " of the log", String.valueOf(e.getMessage()), e);
+      throw LogErrors.of("read segment " + segment.name() + " of the log", e);
     }
     if (crc(bytes.clear()) != block.crc) {
       segment.noteDamage();

@@ -1,6 +1,7 @@
 package io.varve.log.segment;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.varve.log.LogErrors;
 import io.varve.log.file.LogFile;
 import io.varve.log.file.LogFiles;
 import io.varve.model.StoreErrors;
@@ -148,9 +149,13 @@ final class Segment {
    * Closes the file permanently, so that a late reader, such as a request for the status, cannot
    * reopen the file.
    */
-  synchronized void close() throws IOException {
+  synchronized void close() {
     isClosed = true;
-    closeReading();
+    try {
+      closeReading();
+    } catch (IOException e) {
+      throw LogErrors.of("close the log", e);
+    }
   }
 
   /** Closes the file until the segment is pinned again. */

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.log.codec.BatchCodec;
 import io.varve.log.file.LogFile;
 import io.varve.log.file.LogFiles;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * segment file is renamed, and the directory is synced, before the file is written again. All file
  * system calls are made under the lock of this object, so that only one file is created at a time.
  */
-final class SegmentPreallocator {
+final class SegmentPreallocator implements Closeable {
   private static final int CHUNK_BYTES = 1 << 18;
 
   /** The most zeros that one sync writes. The sync of a commit may have to wait for that sync. */
@@ -111,13 +112,11 @@ final class SegmentPreallocator {
       dropReady();
       deleteObsolete();
     }
-    ready = reusable.isEmpty() || least > settings.segmentBytes() ? create(least) : openReusable();
-  }
-
-  @GuardedBy("this")
-  private Spare openReusable() throws IOException {
-    LogFile file = files.open(reusable.element());
-    return new Spare(file, reusable.remove(), settings.segmentBytes(), true);
+    ready =
+        reusable.isEmpty() || least > settings.segmentBytes()
+            ? create(least)
+            : new Spare(
+                files.open(reusable.element()), reusable.remove(), settings.segmentBytes(), true);
   }
 
   /**
@@ -310,7 +309,8 @@ final class SegmentPreallocator {
     return spare == null ? 0 : spare.bytes;
   }
 
-  synchronized void close() throws IOException {
+  @Override
+  public synchronized void close() throws IOException {
     isClosed = true;
     deleteAll();
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentRecycler {
   private final LogSettings settings;
-  private final @Nullable SegmentPreallocator preallocator;
+  private final SegmentPreallocator preallocator;
 
   @GuardedBy("this")
   private final Deque<Segment> retired = new ArrayDeque<>();
@@ -23,8 +23,7 @@ final class SegmentRecycler {
   /** Why the oldest retired file could not be removed, or null if there was no failure. */
   private volatile @Nullable IOException failure;
 
-  /** The pool is null in a log that is only read, where nothing is ever retired. */
-  SegmentRecycler(LogSettings settings, @Nullable SegmentPreallocator preallocator) {
+  SegmentRecycler(LogSettings settings, SegmentPreallocator preallocator) {
     this.settings = settings;
     this.preallocator = preallocator;
   }
@@ -67,9 +66,7 @@ final class SegmentRecycler {
       Segment oldest = retired.getFirst();
       try {
         oldest.closeReading();
-        if (preallocator != null) {
-          preallocator.recycle(oldest, /* isRetry= */ failure != null);
-        }
+        preallocator.recycle(oldest, /* isRetry= */ failure != null);
       } catch (IOException e) {
         failure = e;
         return; // The newer ones stay, too.

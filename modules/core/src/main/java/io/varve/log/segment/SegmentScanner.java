@@ -4,7 +4,6 @@ import io.varve.log.codec.BatchCodec;
 import io.varve.log.codec.LogRecordCodec;
 import io.varve.log.codec.RecordBatch;
 import io.varve.log.file.LogFile;
-import io.varve.log.file.LogFiles;
 import io.varve.model.api.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,67 +15,51 @@ import org.jspecify.annotations.Nullable;
  * storage. Damage that affects only flushed records is skipped.
  */
 final class SegmentScanner {
-  private final LogFiles files;
-  private final SegmentFile segment;
+  private final BatchReader batches;
   private final long limit;
   private final FlushState start;
 
-  private LogPosition end;
-  private LogPosition settledEnd;
-  private boolean isSealed;
-  private long claimed;
-  private boolean passedDamage;
+  /** Where the valid batches end. */
+  LogPosition end;
 
-  /**
-   * The result of scanning a segment.
-   *
-   * @param end where the valid batches end
-   * @param settledEnd the last place before which nothing is above the flushed revision
-   * @param isWhole whether there are valid batches up to the limit
-   * @param isSealed whether the segment says that another segment follows it
-   * @param claimed the newest revision that a valid batch or the header says was on stable storage
-   * @param passedDamage whether flushed records are damaged or missing
-   */
-  record Scanned(
-      LogPosition end,
-      LogPosition settledEnd,
-      boolean isWhole,
-      boolean isSealed,
-      long claimed,
-      boolean passedDamage) {}
+  /** The last place before which nothing is above the flushed revision. */
+  LogPosition settledEnd;
 
-  /**
-   * @param limit where the batches that are part of the log end at the latest
-   */
-  SegmentScanner(LogFiles files, SegmentFile segment, long limit, FlushState start) {
-    this.files = files;
-    this.segment = segment;
-    this.limit = Math.min(limit, segment.size());
+  /** Whether the segment says that another segment follows it. */
+  boolean isSealed;
+
+  /** The newest revision that a valid batch or the header says was on stable storage. */
+  long claimed;
+
+  /** Whether flushed records are damaged or missing. */
+  boolean passedDamage;
+
+  /** Scans a segment whose batches end at {@code limit} at the latest. */
+  SegmentScanner(LogFile file, SegmentHeader header, long limit, FlushState start)
+      throws IOException {
+    this.batches = new BatchReader(file, header.nonce());
+    this.limit = limit;
     this.start = start;
-    this.end = LogPosition.startOf(segment.header());
-    this.settledEnd = end;
+    end = LogPosition.startOf(header);
+    settledEnd = end;
+    claimed = header.synced();
+    walk();
+    for (RecordBatch later = batches.find(end.position(), limit);
+        later != null;
+        later = batches.find(later.end(), limit)) {
+      claimed = Math.max(claimed, later.synced());
+      isSealed |= later.isSeal();
+    }
+    if (end.revision() < start.flushed() && claimed <= start.flushed() && endsAtFlushed()) {
+      passedDamage = true;
+      end = new LogPosition(end.position(), start.flushed(), end.timeMs());
+      settledEnd = end;
+    }
   }
 
-  Scanned run() throws IOException {
-    claimed = segment.header().synced();
-    try (LogFile file = files.openToRead(SegmentName.of(segment.header()))) {
-      BatchReader batches = new BatchReader(file, segment.header().nonce());
-      walk(batches);
-      for (RecordBatch later = batches.find(end.position(), limit);
-          later != null;
-          later = batches.find(later.end(), limit)) {
-        claimed = Math.max(claimed, later.synced());
-        isSealed |= later.isSeal();
-      }
-      if (end.revision() < start.flushed()
-          && claimed <= start.flushed()
-          && endsAtFlushed(batches)) {
-        passedDamage = true;
-        end = new LogPosition(end.position(), start.flushed(), end.timeMs());
-        settledEnd = end;
-      }
-    }
-    return new Scanned(end, settledEnd, end.position() == limit, isSealed, claimed, passedDamage);
+  /** Whether there are valid batches up to the limit. */
+  boolean isWhole() {
+    return end.position() == limit;
   }
 
   /**
@@ -85,7 +68,7 @@ final class SegmentScanner {
    * records closes the segment at that revision; or the damage lies within the last batch, which
    * ends at that revision.
    */
-  private boolean endsAtFlushed(BatchReader batches) throws IOException {
+  private boolean endsAtFlushed() throws IOException {
     if (start.isAllFlushed()) {
       return true;
     }
@@ -114,7 +97,7 @@ final class SegmentScanner {
     }
   }
 
-  private void walk(BatchReader batches) throws IOException {
+  private void walk() throws IOException {
     while (end.position() < limit) {
       RecordBatch batch = batches.read(end.position(), limit);
       LogPosition next = batch == null ? null : positionAfter(batch, end.revision());

@@ -59,13 +59,13 @@ final class SegmentWriter {
       LogSettings settings,
       SegmentPreallocator preallocator,
       SegmentChain chain,
-      ActiveSegmentOpener.ActiveSegment first) {
+      LogFile file) {
     this.files = files;
     this.settings = settings;
     this.preallocator = preallocator;
     this.chain = chain;
-    this.segment = first.segment();
-    this.file = first.file();
+    this.segment = chain.last();
+    this.file = file;
     this.durable = segment.last();
     unsynced.add(file);
   }

@@ -1,7 +1,6 @@
 package io.varve.log.segment;
 
 import io.varve.log.AppendCallback;
-import io.varve.log.Commit;
 import io.varve.log.CommitLog;
 import io.varve.log.LogBounds;
 import io.varve.log.LogCursor;
@@ -38,14 +37,15 @@ public final class SegmentedCommitLog implements CommitLog {
   private final LogRecovery.@Nullable Recovered recovered;
 
   private volatile SegmentChain chain;
-  private volatile SegmentRecycler recycler;
+  private final SegmentPreallocator pool;
+  private final SegmentRecycler recycler;
 
   /** The objects that write the log; null while the log is open for reading only. */
   private volatile @Nullable Writing writing;
 
   private final AtomicBoolean isClosed = new AtomicBoolean();
 
-  private record Writing(SegmentWriter writer, SegmentPreallocator pool, AppendQueue queue) {}
+  private record Writing(SegmentWriter writer, AppendQueue queue) {}
 
   private SegmentedCommitLog(
       LogFiles files,
@@ -56,7 +56,8 @@ public final class SegmentedCommitLog implements CommitLog {
     this.settings = settings;
     this.chain = chain;
     this.recovered = recovered;
-    this.recycler = new SegmentRecycler(settings, null);
+    this.pool = new SegmentPreallocator(files, settings);
+    this.recycler = new SegmentRecycler(settings, pool);
   }
 
   /**
@@ -66,10 +67,9 @@ public final class SegmentedCommitLog implements CommitLog {
   public static SegmentedCommitLog create(
       LogFiles files, LogSettings settings, long base, long baseTimeMs) {
     try {
-      ActiveSegmentOpener.Opened begun =
-          ActiveSegmentOpener.create(files, settings, base, baseTimeMs);
+      var begun = new ActiveSegmentOpener(files, settings).create(base, baseTimeMs);
       SegmentedCommitLog log = new SegmentedCommitLog(files, settings, begun.chain(), null);
-      log.writeTo(begun.first());
+      log.writeTo(begun);
       return log;
     } catch (IOException e) {
       throw LogErrors.of("create the log", e);
@@ -82,7 +82,7 @@ public final class SegmentedCommitLog implements CommitLog {
    */
   public static SegmentedCommitLog open(LogFiles files, LogSettings settings, FlushState start) {
     try {
-      LogRecovery.Recovered found = LogRecovery.run(files, settings.identity(), start);
+      LogRecovery.Recovered found = new LogRecovery(files, settings.identity(), start).run();
       return new SegmentedCommitLog(files, settings, new SegmentChain(found.segments()), found);
     } catch (IOException e) {
       throw LogErrors.of("read the log", e);
@@ -136,9 +136,7 @@ public final class SegmentedCommitLog implements CommitLog {
       throw StoreErrors.corrupted(found.damage(), null);
     }
     try {
-      ActiveSegmentOpener.Opened begun = new ActiveSegmentOpener(files, settings, found).run(base);
-      chain = begun.chain();
-      writeTo(begun.first());
+      writeTo(new ActiveSegmentOpener(files, settings).resume(found, base));
     } catch (IOException e) {
       throw LogErrors.of("open the log for writing", e);
     }
@@ -148,22 +146,23 @@ public final class SegmentedCommitLog implements CommitLog {
     return writing != null;
   }
 
-  private void writeTo(ActiveSegmentOpener.ActiveSegment first) {
-    SegmentPreallocator preallocator = new SegmentPreallocator(files, settings);
+  private void writeTo(ActiveSegmentOpener.Opened begun) {
+    chain = begun.chain();
     // Older segments may have values whose erasure the database regards as done, if the database is
     // a copy from another node.
-    preallocator.reuseFrom(first.segment().header().sequence());
-    recycler = new SegmentRecycler(settings, preallocator);
-    SegmentWriter writer = new SegmentWriter(files, settings, preallocator, chain, first);
-    writing = new Writing(writer, preallocator, new AppendQueue(settings, writer));
-    preallocator.prepareLater(0);
+    pool.reuseFrom(chain.last().header().sequence());
+    SegmentWriter writer = new SegmentWriter(files, settings, pool, chain, begun.file());
+    writing = new Writing(writer, new AppendQueue(settings, writer));
+    pool.prepareLater(0);
   }
 
   @Override
   public LogBounds bounds() {
     Writing now = writing;
+    // Flushed records were synced before their flush; other records may be only in the page cache.
+    long found = recovered == null ? 0 : recovered.writeFrom().revision();
     // Read first: the durable revision must not be above the last one.
-    long durable = now == null ? foundDurable() : now.writer.durable();
+    long durable = now == null ? found : now.writer.durable();
     List<Segment> all = chain.all();
     Segment newest = all.getLast();
     long base = all.getFirst().header().base();
@@ -172,21 +171,13 @@ public final class SegmentedCommitLog implements CommitLog {
         base, last == base ? 0 : firstRevision(all.getFirst()), last, durable, newest.lastTimeMs());
   }
 
-  /**
-   * Returns the newest revision that is known to be durable at startup. Flushed records were synced
-   * before their flush, whereas other records may be only in the page cache.
-   */
-  private long foundDurable() {
-    return recovered == null ? 0 : recovered.writeFrom().revision();
-  }
-
   private long firstRevision(Segment oldest) {
     long known = oldest.firstOfLog();
     if (known != 0) {
       return known;
     }
     try (var cursor =
-        new SegmentedCursor(chain, recycler, settings.listener(), oldest.header().base())) {
+        new SegmentedCursor(chain, recycler::drain, settings.listener(), oldest.header().base())) {
       BatchCodec.RawRecord first = cursor.nextRaw();
       if (first != null) {
         oldest.noteFirstOfLog(first.head().revision());
@@ -245,22 +236,13 @@ public final class SegmentedCommitLog implements CommitLog {
 
   @Override
   public LogCursor readAfter(long revision) {
-    return new SegmentedCursor(chain, recycler, settings.listener(), revision);
-  }
-
-  @Override
-  public @Nullable Commit get(long revision) {
-    try (LogCursor cursor = readAfter(revision - 1)) {
-      return cursor.next() instanceof Commit commit && commit.revision() == revision
-          ? commit
-          : null;
-    }
+    return new SegmentedCursor(chain, recycler::drain, settings.listener(), revision);
   }
 
   @Override
   public synchronized long trimBelow(long revision, LogRetention keep) {
     long limit = Math.min(revision, writing().writer.durable());
-    writing().pool.limitReusableLater(settings.maxReusableFiles(chain.all(), keep));
+    pool.limitReusableLater(settings.maxReusableFiles(chain.all(), keep));
     recycler.requireDrained();
     long tooOld = settings.clock().millis() - keep.keepAge().toMillis();
     long bytes = segmentBytes();
@@ -296,7 +278,7 @@ public final class SegmentedCommitLog implements CommitLog {
   public long seal() {
     Writing now = writing();
     try {
-      now.pool.stopReuse(); // first, so that a full disk fails this call and not the log
+      pool.stopReuse(); // first, so that a full disk fails this call and not the log
     } catch (IOException e) {
       throw LogErrors.of("create a file of the log", e);
     }
@@ -340,9 +322,7 @@ public final class SegmentedCommitLog implements CommitLog {
 
   @Override
   public long bytes() {
-    Writing now = writing;
-    long prepared = now == null ? 0 : now.pool.bytes();
-    return prepared + chain.all().stream().mapToLong(Segment::fileBytes).sum();
+    return pool.bytes() + chain.all().stream().mapToLong(Segment::fileBytes).sum();
   }
 
   @Override
@@ -353,10 +333,10 @@ public final class SegmentedCommitLog implements CommitLog {
     }
     Segment newest = chain.last();
     long needed = SegmentPreallocator.fileBytes(now.queue.bytes() + BatchCodec.batchBytes(bytes));
-    if (needed <= newest.fileBytes() - newest.end() || needed <= now.pool.readyBytes()) {
+    if (needed <= newest.fileBytes() - newest.end() || needed <= pool.readyBytes()) {
       return true;
     }
-    now.pool.prepareLater(needed);
+    pool.prepareLater(needed);
     return false;
   }
 
@@ -386,30 +366,16 @@ public final class SegmentedCommitLog implements CommitLog {
       if (now != null) {
         onWriter(
             () -> {
-              try {
+              try (pool) {
                 now.writer.close();
-              } finally {
-                now.pool.close();
               }
               return 0;
             },
             "close the log");
       }
     } finally {
-      closeSegments();
-    }
-  }
-
-  private void closeSegments() {
-    try {
-      for (Segment segment : chain.all()) {
-        segment.close();
-      }
-      for (Segment segment : recycler.waiting()) {
-        segment.close();
-      }
-    } catch (IOException e) {
-      throw LogErrors.of("close the log", e);
+      chain.all().forEach(Segment::close);
+      recycler.waiting().forEach(Segment::close);
     }
   }
 }

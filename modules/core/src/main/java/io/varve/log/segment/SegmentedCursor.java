@@ -2,6 +2,7 @@ package io.varve.log.segment;
 
 import io.varve.log.Commit;
 import io.varve.log.LogCursor;
+import io.varve.log.LogErrors;
 import io.varve.log.LogListener;
 import io.varve.log.LogRecord;
 import io.varve.log.codec.BatchCodec;
@@ -22,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentedCursor implements LogCursor {
   private final SegmentChain chain;
-  private final SegmentRecycler recycler;
+
+  /** Called when this cursor was the last reader of a trimmed segment. */
+  private final Runnable released;
 
   private final LogListener listener;
   private long after;
@@ -39,10 +42,10 @@ final class SegmentedCursor implements LogCursor {
 
   private @Nullable StoreException failure;
 
-  SegmentedCursor(SegmentChain chain, SegmentRecycler recycler, LogListener listener, long after) {
+  SegmentedCursor(SegmentChain chain, Runnable released, LogListener listener, long after) {
     this.chain = chain;
     this.listener = listener;
-    this.recycler = recycler;
+    this.released = released;
     this.after = after;
     this.isRaw = false;
     this.segment = holding();
@@ -50,13 +53,12 @@ final class SegmentedCursor implements LogCursor {
   }
 
   /**
-   * Creates a cursor for raw records, at a position in a segment. The cursor does not read the
-   * bytes before that position, which may be damaged.
+   * Creates a cursor for raw records of a log that is not trimmed, at a position in a segment. The
+   * cursor does not read the bytes before that position, which may be damaged.
    */
-  SegmentedCursor(
-      SegmentChain chain, SegmentRecycler recycler, Segment segment, LogPosition position) {
+  SegmentedCursor(SegmentChain chain, Segment segment, LogPosition position) {
     this.chain = chain;
-    this.recycler = recycler;
+    this.released = () -> {};
     this.after = position.revision();
     this.listener = LogListener.NONE;
     this.isRaw = true;
@@ -207,11 +209,10 @@ final class SegmentedCursor implements LogCursor {
       segment.noteDamage();
       return null;
     } catch (IOException e) {
-      throw StoreErrors.io(
-          "read segment " + segment.name() + " of the log", String.valueOf(e.getMessage()), e);
+      throw LogErrors.of("read segment " + segment.name() + " of the log", e);
     } finally {
       if (file != null && segment.unpin()) {
-        recycler.drain();
+        released.run();
       }
     }
   }
