@@ -111,12 +111,12 @@ public final class ImmutableMemTables {
     List<VersionNode> all = new ArrayList<>(newestFirst.size() + 1);
     long below = Long.MAX_VALUE;
     for (VersionNode version : newestFirst) {
-      long deleted = version.value == null ? 0 : firstRangeDelete(key, version.revision, below);
+      long deleted = version.value() == null ? 0 : firstRangeDelete(key, version.revision(), below);
       if (deleted != 0) {
         all.add(new VersionNode(deleted, null, version));
       }
       all.add(version);
-      below = version.revision;
+      below = version.revision();
     }
     return all;
   }

@@ -39,7 +39,7 @@ final class LazySortedIndex {
       KeySort.sort(run);
       runs.add(run);
       sorted = upTo;
-      while (runs.size() > 1 && lastRunIsLarge()) {
+      while (runs.size() > 1 && 2 * runs.getLast().length >= runs.get(runs.size() - 2).length) {
         // Merged before anything is removed: where there is no memory, no key is lost.
         MemTableEntry[] merged = KeySort.merge(runs.get(runs.size() - 2), runs.getLast());
         runs.removeLast();
@@ -47,10 +47,5 @@ final class LazySortedIndex {
       }
     }
     return List.copyOf(runs);
-  }
-
-  @GuardedBy("this")
-  private boolean lastRunIsLarge() {
-    return 2 * runs.getLast().length >= runs.get(runs.size() - 2).length;
   }
 }

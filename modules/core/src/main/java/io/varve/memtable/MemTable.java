@@ -77,6 +77,14 @@ public final class MemTable {
     return memTable;
   }
 
+  /** Returns an equal memtable that reads the log, if this is a logged run that passes a test. */
+  MemTable evictedIf(Predicate<MemTable> test) {
+    SortedWrites logged = run == null ? null : run.inLog();
+    return logged != null && test.test(this) && records.get(0) instanceof Commit commit
+        ? of(commit, logged)
+        : this;
+  }
+
   /** The run of the only commit here, or null if this memtable is a hash table. */
   public @Nullable SortedWrites run() {
     return run;
@@ -91,6 +99,7 @@ public final class MemTable {
    * Adds a record, whose revision must be above the revisions of all earlier records. Must be
    * called under the commit lock.
    */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer at a time
   void apply(LogRecord logged) {
     Invariant.check(
         logged.revision() > lastRevision,
@@ -99,20 +108,28 @@ public final class MemTable {
         logged.revision());
     // First of all: a check without the lock must not take a memtable for an old one.
     lastRevision = logged.revision();
-    addDeletedRanges(logged);
-    add(logged.writes(), logged.revision());
-    countRecordBytes(logged);
-    records.append(logged);
-  }
-
-  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer at a time
-  private void addDeletedRanges(LogRecord logged) {
-    long added = 0;
+    long added =
+        logged instanceof Commit commit ? Attribution.estimateBytes(commit.attribution()) : 0;
     for (KeyRange range : logged.deletedRanges()) {
       added += (long) FRAGMENT_BYTES * deletedRanges.add(range, logged.revision());
       added += estimateBytes(range);
     }
+    List<Write> writes = logged.writes();
+    added += writes instanceof SortedWrites packed ? packed.heapBytes() : 0;
+    for (int i = 0; run == null && i < writes.size(); i++) {
+      Write write = writes.get(i);
+      add(write, logged.revision());
+      added += estimateBytes(write);
+    }
+    for (IdempotencyRecord record : logged.idempotencyRecords()) {
+      added += record.estimateBytes();
+    }
+    for (Write row : logged.coordinationRows()) {
+      added += estimateBytes(row);
+    }
     bytes += added;
+    versions += writes.size();
+    records.append(logged);
   }
 
   /** Bytes of a deleted range in a log record, estimated. */
@@ -121,31 +138,6 @@ public final class MemTable {
     bytes += range.start() == null ? 0 : range.start().length();
     bytes += range.end() == null ? 0 : range.end().length();
     return bytes;
-  }
-
-  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer at a time
-  private void countRecordBytes(LogRecord logged) {
-    long added =
-        logged instanceof Commit commit ? Attribution.estimateBytes(commit.attribution()) : 0;
-    for (IdempotencyRecord record : logged.idempotencyRecords()) {
-      added += record.estimateBytes();
-    }
-    for (Write row : logged.coordinationRows()) {
-      added += estimateBytes(row);
-    }
-    bytes += added;
-  }
-
-  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer at a time
-  private void add(List<Write> writes, long revision) {
-    long added = writes instanceof SortedWrites packed ? packed.heapBytes() : 0;
-    for (int i = 0; run == null && i < writes.size(); i++) {
-      Write write = writes.get(i);
-      add(write, revision);
-      added += estimateBytes(write);
-    }
-    bytes += added;
-    versions += writes.size();
   }
 
   private void add(Write write, long revision) {
@@ -209,46 +201,29 @@ public final class MemTable {
    * The newest write above {@code snapshot} to a key of {@code range}, as its commit and key, or
    * null. The time taken grows with the number of commits above the snapshot, whatever the range
    * is.
+   *
+   * @param onlyPuts whether to ignore deletes
    */
-  @Nullable WriteInRange newestIn(KeyRange range, long snapshot) {
+  @Nullable WriteInRange newestIn(KeyRange range, long snapshot, boolean onlyPuts) {
     for (int i = records.size() - 1; i >= 0; i--) {
       LogRecord logged = records.get(i);
       if (logged.revision() <= snapshot) {
         return null;
       }
       for (KeyRange deleted : logged.deletedRanges()) {
-        if (range.overlaps(deleted)) {
+        if (!onlyPuts && range.overlaps(deleted)) {
           return new WriteInRange(range.intersection(deleted).first(), logged.revision(), false);
         }
       }
       List<Write> writes = SortedWrites.near(logged.writes(), range);
       for (int w = 0; w < writes.size(); w++) {
-        if (range.contains(writes.get(w).key())) {
-          return new WriteInRange(writes.get(w).key(), logged.revision(), true);
+        Write write = writes.get(w);
+        if ((!onlyPuts || write.value() != null) && range.contains(write.key())) {
+          return new WriteInRange(write.key(), logged.revision(), true);
         }
       }
     }
     return null;
-  }
-
-  /**
-   * Whether a key of {@code range} was put above {@code snapshot}. Takes as long as {@link
-   * #newestIn}.
-   */
-  boolean hasPut(KeyRange range, long snapshot) {
-    for (int i = records.size() - 1; i >= 0; i--) {
-      LogRecord logged = records.get(i);
-      if (logged.revision() <= snapshot) {
-        return false;
-      }
-      List<Write> writes = SortedWrites.near(logged.writes(), range);
-      for (int w = 0; w < writes.size(); w++) {
-        if (writes.get(w).value() != null && range.contains(writes.get(w).key())) {
-          return true;
-        }
-      }
-    }
-    return false;
   }
 
   /** The record of exactly {@code revision}, or null. */

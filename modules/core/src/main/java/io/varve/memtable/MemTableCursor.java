@@ -52,7 +52,7 @@ public final class MemTableCursor {
   /** Adds all versions of the key, newest first. */
   void addVersions(List<VersionNode> versions) {
     for (int i = 0; i < current.size(); i++) {
-      for (VersionNode node = current.get(i).newest(); node != null; node = node.older) {
+      for (VersionNode node = current.get(i).newest(); node != null; node = node.older()) {
         versions.add(node);
       }
     }

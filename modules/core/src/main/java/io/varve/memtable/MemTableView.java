@@ -2,11 +2,11 @@ package io.varve.memtable;
 
 import io.varve.log.SortedWrites;
 import io.varve.model.Key;
+import io.varve.model.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,10 +29,6 @@ public record MemTableView(List<MemTable> unflushed, List<MemTable> flushed, Lis
 
   MemTableView(List<MemTable> unflushed, List<MemTable> retired) {
     this(unflushed, retired, Stream.concat(unflushed.stream(), retired.stream()).toList());
-  }
-
-  static MemTableView empty() {
-    return new MemTableView(List.of(new MemTable()), List.of());
   }
 
   /** The memtable that takes new commits. */
@@ -72,15 +68,6 @@ public record MemTableView(List<MemTable> unflushed, List<MemTable> flushed, Lis
   }
 
   /**
-   * Returns a view without the oldest immutable memtable; {@code nowFlushed} replaces the list of
-   * flushed memtables.
-   */
-  MemTableView dropOldestImmutable(List<MemTable> nowFlushed) {
-    return new MemTableView(
-        List.copyOf(unflushed.subList(0, unflushed.size() - 1)), List.copyOf(nowFlushed));
-  }
-
-  /**
    * The newest version of {@code key} at or below {@code snapshot} that is not flushed, or null.
    */
   public @Nullable VersionNode find(Key key, long snapshot) {
@@ -97,11 +84,22 @@ public record MemTableView(List<MemTable> unflushed, List<MemTable> flushed, Lis
       MemTable memTable = unflushed.get(i);
       VersionNode found = VersionNode.at(memTable.newest(key, readers), snapshot);
       long deleted = memTable.deletedRanges().last(key, snapshot);
-      if (deleted > (found == null ? 0 : found.revision)) {
+      if (deleted > (found == null ? 0 : found.revision())) {
         return new VersionNode(deleted, null, null);
       }
       if (found != null) {
         return found;
+      }
+    }
+    return null;
+  }
+
+  /** Searches all memtables with {@link MemTable#newestIn}. */
+  @Nullable WriteInRange newestIn(KeyRange range, long snapshot, boolean onlyPuts) {
+    for (MemTable memTable : all) {
+      WriteInRange hit = memTable.newestIn(range, snapshot, onlyPuts);
+      if (hit != null || memTable.endsAtOrBelow(snapshot)) {
+        return hit;
       }
     }
     return null;
@@ -168,11 +166,6 @@ public record MemTableView(List<MemTable> unflushed, List<MemTable> flushed, Lis
   /** The number of unflushed records above revision {@code after} and up to {@code upTo}. */
   public long countRecords(long after, long upTo) {
     return unflushed.stream().mapToLong(memTable -> memTable.countRecords(after, upTo)).sum();
-  }
-
-  /** Returns a view in which a function has replaced the unflushed memtables. */
-  MemTableView map(UnaryOperator<MemTable> replacement) {
-    return new MemTableView(unflushed.stream().map(replacement).toList(), flushed);
   }
 
   /**

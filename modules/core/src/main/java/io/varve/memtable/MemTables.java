@@ -50,7 +50,7 @@ public final class MemTables {
   private long frozenUpTo;
 
   /** Replaced under the commit lock; read without it. */
-  private volatile MemTableView view = MemTableView.empty();
+  private volatile MemTableView view = new MemTableView(List.of(new MemTable()), List.of());
 
   /**
    * Transactions with a snapshot below this revision cannot be checked for conflicts. The revision
@@ -82,9 +82,9 @@ public final class MemTables {
         && commit.writes() instanceof SortedWrites run
         && (isLong(run) || view.unflushed().size() < MANY_MEMTABLES)) {
       Invariant.check(
-          commit.revision() > newestRevision(),
+          commit.revision() > lastCommit(),
           "revisions must increase within a memtable",
-          newestRevision(),
+          lastCommit(),
           commit.revision());
       view = view.insert(MemTable.of(commit, run));
     } else {
@@ -107,15 +107,8 @@ public final class MemTables {
     try {
       freezes++;
       view =
-          view.map(
-              each -> {
-                SortedWrites logged = each.run() == null ? null : each.run().inLog();
-                return logged != null
-                        && test.test(each)
-                        && each.records().get(0) instanceof Commit commit
-                    ? MemTable.of(commit, logged)
-                    : each;
-              });
+          new MemTableView(
+              view.unflushed().stream().map(each -> each.evictedIf(test)).toList(), view.flushed());
       // Runs that came meanwhile leave with the next call, which the next commit asks for.
       return view.unflushed().stream().filter(test).mapToLong(MemTable::bytes).sum()
               < limits.flushBytes() / 2
@@ -124,15 +117,6 @@ public final class MemTables {
     } finally {
       commitLock.unlock();
     }
-  }
-
-  private long newestRevision() {
-    for (MemTable memTable : view.unflushed()) {
-      if (!memTable.isEmpty()) {
-        return memTable.lastRevision();
-      }
-    }
-    return 0;
   }
 
   /** How often the active memtable was frozen. Guarded by the commit lock. */
@@ -164,7 +148,7 @@ public final class MemTables {
     commitLock.lock();
     try {
       freezes++;
-      frozenUpTo = newestRevision();
+      frozenUpTo = lastCommit();
       if (!view.active().isEmpty()) {
         view = view.freeze();
       }
@@ -179,14 +163,14 @@ public final class MemTables {
    * snapshot that is still open.
    */
   public void drop(MemTable flushed, long oldestSnapshot) {
-
     commitLock.lock();
     try {
       Invariant.check(view.oldestImmutable() == flushed, "memtables must be flushed oldest first");
       List<MemTable> candidates = new ArrayList<>(view.flushed().size() + 1);
       candidates.add(flushed);
       candidates.addAll(view.flushed());
-      view = view.dropOldestImmutable(stillNeeded(candidates, oldestSnapshot));
+      List<MemTable> others = view.unflushed().subList(0, view.unflushed().size() - 1);
+      view = new MemTableView(List.copyOf(others), stillNeeded(candidates, oldestSnapshot));
     } finally {
       commitLock.unlock();
     }
@@ -230,7 +214,7 @@ public final class MemTables {
       }
       VersionNode node = memTable.newest(key);
       long deleted = memTable.deletedRanges().last(key, Long.MAX_VALUE);
-      long newest = node == null ? deleted : Math.max(node.revision, deleted);
+      long newest = node == null ? deleted : Math.max(node.revision(), deleted);
       if (newest != 0) {
         return newest > snapshot ? newest : 0;
       }
@@ -240,16 +224,7 @@ public final class MemTables {
 
   /** The newest write above {@code snapshot} to a key of {@code range}, or null. */
   public @Nullable WriteInRange newestIn(KeyRange range, long snapshot) {
-    for (MemTable memTable : view.all()) {
-      if (memTable.endsAtOrBelow(snapshot)) {
-        return null;
-      }
-      WriteInRange hit = memTable.newestIn(range, snapshot);
-      if (hit != null) {
-        return hit;
-      }
-    }
-    return null;
+    return view.newestIn(range, snapshot, false);
   }
 
   /** The newest commit that {@link #mayHavePut} is sure to check, or 0. */
@@ -269,18 +244,7 @@ public final class MemTables {
    */
   public boolean mayHavePut(KeyRange range, long snapshot) {
     MemTableView now = view; // before the horizon, which rises first
-    if (snapshot < conflictHorizon) {
-      return true;
-    }
-    for (MemTable memTable : now.all()) {
-      if (memTable.endsAtOrBelow(snapshot)) {
-        return false;
-      }
-      if (memTable.hasPut(range, snapshot)) {
-        return true;
-      }
-    }
-    return false;
+    return snapshot < conflictHorizon || now.newestIn(range, snapshot, true) != null;
   }
 
   /** The commit of exactly {@code revision} if it is not flushed or was flushed lately, or null. */

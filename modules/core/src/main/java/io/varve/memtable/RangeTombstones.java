@@ -94,7 +94,7 @@ final class RangeTombstones {
   /** The last revision at or below {@code snapshot} at which {@code key} was deleted, or 0. */
   long last(Key key, long snapshot) {
     VersionNode found = VersionNode.at(deletesOf(key), snapshot);
-    return found == null ? 0 : found.revision;
+    return found == null ? 0 : found.revision();
   }
 
   /**
@@ -104,9 +104,9 @@ final class RangeTombstones {
   long first(Key key, long above, long below) {
     long first = 0;
     for (VersionNode node = deletesOf(key);
-        node != null && node.revision > above;
-        node = node.older) {
-      first = node.revision < below ? node.revision : 0;
+        node != null && node.revision() > above;
+        node = node.older()) {
+      first = node.revision() < below ? node.revision() : 0;
     }
     return first;
   }

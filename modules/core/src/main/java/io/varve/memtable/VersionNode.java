@@ -7,32 +7,11 @@ import org.jspecify.annotations.Nullable;
  * One version of a key in a memtable, linked to the next older version in that memtable. A node
  * does not change once it is published, so that a reader that has found the newest node can walk
  * down without a lock.
+ *
+ * @param value the value, or null for a tombstone
+ * @param older the next older version here, or null
  */
-public final class VersionNode {
-  final long revision;
-  final @Nullable Value value;
-  final @Nullable VersionNode older;
-
-  VersionNode(long revision, @Nullable Value value, @Nullable VersionNode older) {
-    this.revision = revision;
-    this.value = value;
-    this.older = older;
-  }
-
-  public long revision() {
-    return revision;
-  }
-
-  /** The value, or null for a tombstone. */
-  public @Nullable Value value() {
-    return value;
-  }
-
-  /** The next older version here, or null. */
-  public @Nullable VersionNode older() {
-    return older;
-  }
-
+public record VersionNode(long revision, @Nullable Value value, @Nullable VersionNode older) {
   /** The newest version at or below {@code snapshot}, or null. */
   public static @Nullable VersionNode at(@Nullable VersionNode newest, long snapshot) {
     VersionNode node = newest;

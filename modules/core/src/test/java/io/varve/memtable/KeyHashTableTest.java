@@ -72,7 +72,7 @@ final class KeyHashTableTest {
                   before = inserted.get();
                   for (int i = Math.max(0, before - 50); i < before; i++) {
                     MemTableEntry found = table.find(key(i));
-                    if (found == null || found.newest().revision != i + 1) {
+                    if (found == null || found.newest().revision() != i + 1) {
                       throw new AssertionError("key " + i + " of " + before);
                     }
                   }

@@ -128,7 +128,7 @@ final class LargeCommitTest {
   }
 
   private static String described(Key key, List<VersionNode> newestFirst) {
-    return key + " " + newestFirst.stream().map(node -> node.revision).toList();
+    return key + " " + newestFirst.stream().map(node -> node.revision()).toList();
   }
 
   @Test
@@ -162,7 +162,7 @@ final class LargeCommitTest {
     long newest = view.unflushed().stream().mapToLong(MemTable::lastRevision).max().orElse(0);
     for (long snapshot = 0; snapshot <= newest; snapshot++) {
       VersionNode node = view.find(Key.of(key), snapshot);
-      revisions.add(node == null ? 0 : node.revision);
+      revisions.add(node == null ? 0 : node.revision());
     }
     return revisions;
   }

@@ -314,7 +314,7 @@ final class MemTablesTest {
 
   private static @Nullable String valueAt(MemTableView view, long snapshot) {
     VersionNode node = view.find(A, snapshot);
-    Value value = node == null ? null : node.value;
+    Value value = node == null ? null : node.value();
     return value == null ? null : value.utf8();
   }
 }
