@@ -1,7 +1,6 @@
 package io.varve.commit;
 
 import io.varve.log.AppendCallback;
-import io.varve.log.Commit;
 import io.varve.log.CommitLog;
 import io.varve.log.LogRecord;
 import io.varve.log.SortedWrites;
@@ -84,7 +83,7 @@ public final class CommitPipeline {
   private final Watermarks watermarks;
   private final StoreStateMachine state;
   private final CommitObserver observer;
-  private final WriteStall stall = new WriteStall();
+  private final Waiters stall = new Waiters();
 
   /** The commits that are ordered but have neither become visible nor failed, in commit order. */
   private final Queue<CommitTicket> pending = new ConcurrentLinkedQueue<>();
@@ -218,7 +217,14 @@ public final class CommitPipeline {
       if (!attempt.mayBeOrdered()) {
         return null;
       }
-      return order(provenance, attempt.complete(writes, revisions.lastAssigned() + 1), attempt);
+      PreparedWrites complete = attempt.complete(writes, revisions.lastAssigned() + 1);
+      try {
+        return append(revisions.next(provenance, complete), attempt);
+      } catch (RuntimeException | Error e) {
+        // The memtables may hold what the log never gets: nothing may become visible above it.
+        becomeReadOnly("Applying a commit failed.", e);
+        throw e;
+      }
     } finally {
       lock.unlock();
     }
@@ -231,10 +237,7 @@ public final class CommitPipeline {
   public CommitTicket order(MetadataChange change, Duration timeout) throws InterruptedException {
     lockWithLogCapacity(STATE_RECORD_BYTES + change.extraBytes(), timeout);
     try {
-      LogRecord logged = revisions.next(change);
-      memTables.apply(logged);
-      observer.ordered(logged);
-      return append(logged, CommitCallbacks.BLIND);
+      return append(revisions.next(change), CommitCallbacks.BLIND);
     } catch (RuntimeException | Error e) {
       becomeReadOnly("Applying a metadata change failed.", e);
       throw e;
@@ -261,17 +264,13 @@ public final class CommitPipeline {
     return bytes;
   }
 
-  private void awaitLog(long bytes, Duration timeout) throws InterruptedException {
-    if (!stall.await(() -> log.hasCapacity(bytes) || !state.isOpen(), timeout)) {
-      throw LimitErrors.logStall(timeout.toMillis());
-    }
-  }
-
   /** Takes the commit lock at a moment when the log has capacity for {@code bytes}. */
   private void lockWithLogCapacity(long bytes, Duration timeout) throws InterruptedException {
     boolean hasCapacity = false;
     while (!hasCapacity) {
-      awaitLog(bytes, timeout);
+      if (!stall.await(() -> log.hasCapacity(bytes) || !state.isOpen(), timeout)) {
+        throw LimitErrors.logStall(timeout.toMillis());
+      }
       // The lock holder writes to the log, which may take as long as the disk does.
       if (!spinForLock() && !lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
         throw LimitErrors.logStall(timeout.toMillis());
@@ -298,21 +297,9 @@ public final class CommitPipeline {
     return lock.tryLock();
   }
 
-  private CommitTicket order(
-      Provenance provenance, PreparedWrites writes, CommitCallbacks attempt) {
-    try {
-      Commit commit = revisions.next(provenance, writes);
-      memTables.apply(commit);
-      observer.ordered(commit);
-      return append(commit, attempt);
-    } catch (RuntimeException | Error e) {
-      // The memtables may hold what the log never gets: nothing may become visible above it.
-      becomeReadOnly("Applying a commit failed.", e);
-      throw e;
-    }
-  }
-
   private CommitTicket append(LogRecord logged, CommitCallbacks attempt) {
+    memTables.apply(logged);
+    observer.ordered(logged);
     revisions.committed(logged);
     requestFlushIfDue();
     CommitTicket ticket = new CommitTicket(logged, round, attempt);
@@ -457,11 +444,11 @@ public final class CommitPipeline {
   /** Ends all waits: nothing more will become visible, and no capacity will be freed. */
   public void stop() {
     watermarks.stop();
-    stall.freed();
+    stall.signal();
   }
 
   /** To be called after a flush, and when the log has freed capacity. */
   public void signalCapacity() {
-    stall.freed();
+    stall.signal();
   }
 }

@@ -1,23 +1,14 @@
 package io.varve.commit;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.Invariant;
 import java.time.Duration;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Tracks the newest revision that is visible to readers, and the newest revision that is durable.
  * Neither revision ever decreases. Thread-safe.
  */
 public final class Watermarks {
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition moved = lock.newCondition();
-
-  @GuardedBy("lock")
-  private int waiting;
-
-  private volatile boolean anyoneWaiting;
+  private final Waiters waiters = new Waiters();
   private volatile boolean stopped;
   private volatile long visible;
   private volatile long durable;
@@ -53,7 +44,7 @@ public final class Watermarks {
     if (durable >= revision) {
       onSettled.run();
     }
-    wakeWaiters();
+    waiters.signalIfAwaited();
   }
 
   /**
@@ -77,18 +68,7 @@ public final class Watermarks {
   /** Ends all waits: nothing more will become visible. */
   void stop() {
     stopped = true;
-    wakeWaiters();
-  }
-
-  private void wakeWaiters() {
-    if (anyoneWaiting) {
-      lock.lock();
-      try {
-        moved.signalAll();
-      } finally {
-        lock.unlock();
-      }
-    }
+    waiters.signalIfAwaited();
   }
 
   /**
@@ -96,25 +76,7 @@ public final class Watermarks {
    * limit}, or never will be.
    */
   public boolean await(long revision, Duration limit) throws InterruptedException {
-    if (visible >= revision) {
-      return true;
-    }
-    long nanos = limit.toNanos();
-    lock.lock();
-    try {
-      waiting++;
-      anyoneWaiting = true;
-      try {
-        while (visible < revision && !stopped && nanos > 0) {
-          nanos = moved.awaitNanos(nanos);
-        }
-        return visible >= revision;
-      } finally {
-        waiting--;
-        anyoneWaiting = waiting > 0;
-      }
-    } finally {
-      lock.unlock();
-    }
+    return visible >= revision
+        || (waiters.await(() -> visible >= revision || stopped, limit) && visible >= revision);
   }
 }
