@@ -4,12 +4,12 @@ import io.varve.checkpoint.Checkpoint;
 import io.varve.checkpoint.CheckpointManifest;
 import io.varve.checkpoint.CheckpointOrigin;
 import io.varve.checkpoint.CheckpointService;
-import io.varve.checkpoint.CheckpointVerification;
 import io.varve.model.StoreErrors;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /** Creates a checkpoint, verifies it, and removes old ones. */
@@ -21,13 +21,13 @@ public final class CheckpointJob implements Job<CheckpointManifest> {
   private static final Duration START_DELAY = Duration.ofMinutes(5);
 
   private final CheckpointService checkpoints;
-  private final FailedStore failedStore;
+  private final JobHistory<Optional<CheckpointManifest>> history;
   private final int keep;
   private final boolean verify;
   private final LongSupplier nanoTime;
 
   /** Written by one run at a time, and read by any thread. */
-  private volatile CheckpointStats stats = CheckpointStats.NONE;
+  private volatile Duration lastDuration = Duration.ZERO;
 
   /**
    * A job over these checkpoints.
@@ -38,7 +38,7 @@ public final class CheckpointJob implements Job<CheckpointManifest> {
   public CheckpointJob(
       CheckpointService checkpoints, int keep, boolean verify, LongSupplier nanoTime) {
     this.checkpoints = checkpoints;
-    this.failedStore = new FailedStore(checkpoints::store);
+    this.history = new JobHistory<>(checkpoints::store, Optional.empty());
     this.keep = keep;
     this.verify = verify;
     this.nanoTime = nanoTime;
@@ -58,34 +58,27 @@ public final class CheckpointJob implements Job<CheckpointManifest> {
   public CheckpointManifest runOnce(CheckpointOrigin origin) {
     long started = nanoTime.getAsLong();
     try {
-      CheckpointManifest created = checkpoints.create(origin);
-      if (verify) {
-        requireValid(created.id());
-      }
-      checkpoints.retain(keep);
-      stats = stats.plus(created, since(started));
-      return created;
-    } catch (RuntimeException e) {
-      failedStore.note();
-      stats = stats.failed(e.toString(), since(started));
-      throw e;
+      return history.record(() -> create(origin), (_, created) -> Optional.of(created));
+    } finally {
+      lastDuration = Duration.ofNanos(nanoTime.getAsLong() - started);
     }
   }
 
-  private void requireValid(String id) {
-    CheckpointVerification found = checkpoints.verify(id);
-    if (!found.ok()) {
-      throw StoreErrors.checkpointDamaged(id, found.problems().getFirst());
+  private CheckpointManifest create(CheckpointOrigin origin) {
+    CheckpointManifest created = checkpoints.create(origin);
+    List<String> problems = verify ? checkpoints.verify(created.id()).problems() : List.of();
+    if (!problems.isEmpty()) {
+      throw StoreErrors.checkpointDamaged(created.id(), problems.getFirst());
     }
-  }
-
-  private Duration since(long started) {
-    return Duration.ofNanos(nanoTime.getAsLong() - started);
+    checkpoints.retain(keep);
+    return created;
   }
 
   /** Returns the totals of all runs since startup. */
   public CheckpointStats stats() {
-    return failedStore.isReplaced() ? stats.withoutError() : stats;
+    var all = history.totals();
+    return new CheckpointStats(
+        all.runs(), all.failures(), all.work().orElse(null), lastDuration, all.lastError());
   }
 
   /**

@@ -19,18 +19,4 @@ public record CheckpointStats(
     long failures,
     @Nullable CheckpointManifest last,
     Duration lastDuration,
-    @Nullable String lastError) {
-  static final CheckpointStats NONE = new CheckpointStats(0, 0, null, Duration.ZERO, null);
-
-  CheckpointStats plus(CheckpointManifest created, Duration took) {
-    return new CheckpointStats(runs + 1, failures, created, took, null);
-  }
-
-  CheckpointStats failed(String error, Duration took) {
-    return new CheckpointStats(runs, failures + 1, last, took, error);
-  }
-
-  CheckpointStats withoutError() {
-    return new CheckpointStats(runs, failures, last, lastDuration, null);
-  }
-}
+    @Nullable String lastError) {}

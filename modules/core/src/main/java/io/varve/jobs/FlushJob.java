@@ -4,12 +4,10 @@ import io.varve.model.Revision;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.flush.FlushResult;
 import java.time.Duration;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Writes unflushed data to SST files. */
 public final class FlushJob implements Job<FlushResult> {
-
   /**
    * The age at which even a small amount of data is flushed, because prune sees only flushed
    * commits, and a small commit may have deleted many keys.
@@ -17,12 +15,8 @@ public final class FlushJob implements Job<FlushResult> {
   private static final Duration MAX_AGE = Duration.ofMinutes(2);
 
   private final Supplier<MvccStore> store;
-  private final FailedStore failedStore;
+  private final JobHistory<FlushResult> history;
   private final long minBytes;
-
-  /** Written by one run at a time, and read by any thread. */
-  private volatile JobTotals<FlushResult> stats =
-      new JobTotals<>(0, 0, FlushResult.none(Revision.ZERO), null);
 
   /**
    * A job that flushes the {@code store} in use.
@@ -32,7 +26,7 @@ public final class FlushJob implements Job<FlushResult> {
    */
   public FlushJob(Supplier<MvccStore> store, long minBytes) {
     this.store = store;
-    this.failedStore = new FailedStore(store);
+    this.history = new JobHistory<>(store, FlushResult.none(Revision.ZERO));
     this.minBytes = minBytes;
   }
 
@@ -56,28 +50,16 @@ public final class FlushJob implements Job<FlushResult> {
 
   @Override
   public FlushResult runOnce() {
-    return run(MvccStore::flush);
+    return history.record(() -> store.get().flush(), FlushResult::plus);
   }
 
   @Override
   public FlushResult runOnRequest() {
-    return run(MvccStore::freeHeap);
-  }
-
-  private FlushResult run(Function<MvccStore, FlushResult> work) {
-    try {
-      FlushResult run = work.apply(store.get());
-      stats = stats.succeeded(stats.work().plus(run));
-      return run;
-    } catch (RuntimeException e) {
-      failedStore.note();
-      stats = stats.failed(e.toString());
-      throw e;
-    }
+    return history.record(() -> store.get().freeHeap(), FlushResult::plus);
   }
 
   /** All flushes since the start. */
   public JobTotals<FlushResult> stats() {
-    return failedStore.isReplaced() ? stats.withoutError() : stats;
+    return history.totals();
   }
 }

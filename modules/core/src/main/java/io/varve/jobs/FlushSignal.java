@@ -18,12 +18,10 @@ import org.slf4j.LoggerFactory;
 public final class FlushSignal implements MvccListener {
   private static final Logger log = LoggerFactory.getLogger(FlushSignal.class);
 
-  private final Object lock = new Object();
-
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private @Nullable Runnable wake;
 
-  @GuardedBy("lock")
+  @GuardedBy("this")
   private boolean isPending;
 
   /**
@@ -50,24 +48,18 @@ public final class FlushSignal implements MvccListener {
   }
 
   /** Makes each request for a flush run {@code target}, which must return at once. */
-  void connect(Runnable target) {
-    synchronized (lock) {
-      wake = target;
-      if (isPending) {
-        isPending = false;
-        target.run();
-      }
+  synchronized void connect(Runnable target) {
+    wake = target;
+    if (isPending) {
+      target.run();
     }
   }
 
   @Override
-  public void flushNeeded() {
-    synchronized (lock) {
-      if (wake == null) {
-        isPending = true;
-      } else {
-        wake.run();
-      }
+  public synchronized void flushNeeded() {
+    isPending = wake == null;
+    if (wake != null) {
+      wake.run();
     }
   }
 

@@ -47,11 +47,14 @@ public final class JobRunner<R> {
       listener.skipped(job.name());
       return;
     }
-    try {
-      logged(this::runOrIdle);
-    } finally {
-      running.release();
-    }
+    logged(
+        () -> {
+          if (job.isDue()) {
+            timed(job::runOnce);
+          } else {
+            listener.idle(job.name());
+          }
+        });
   }
 
   boolean isRunning() {
@@ -71,11 +74,7 @@ public final class JobRunner<R> {
   /** Runs {@code variant} in place of the job's usual work, and otherwise as {@link #runNext()}. */
   public void runNext(Supplier<R> variant) {
     running.acquireUninterruptibly();
-    try {
-      logged(() -> timed(variant));
-    } finally {
-      running.release();
-    }
+    logged(() -> timed(variant));
   }
 
   /**
@@ -133,14 +132,7 @@ public final class JobRunner<R> {
     }
   }
 
-  private void runOrIdle() {
-    if (job.isDue()) {
-      timed(job::runOnce);
-    } else {
-      listener.idle(job.name());
-    }
-  }
-
+  /** Does a run for which {@link #running} was acquired, logs its failure, and releases it. */
   private void logged(Runnable run) {
     try {
       run.run();
@@ -162,6 +154,8 @@ public final class JobRunner<R> {
         log.error("The {} job failed, and is retried at its next interval.", job.name(), e);
       }
       lastFailure = failure;
+    } finally {
+      running.release();
     }
   }
 

@@ -16,20 +16,4 @@ public record JobTotals<R>(long runs, long failures, R work, @Nullable String la
   public static <R> JobTotals<R> of(R result) {
     return new JobTotals<>(1, 0, result, null);
   }
-
-  /**
-   * Returns these totals plus a run that succeeded; {@code sum} is the work of all successful runs.
-   */
-  JobTotals<R> succeeded(R sum) {
-    return new JobTotals<>(runs + 1, failures, sum, null);
-  }
-
-  /** Returns these totals plus a run that failed. */
-  JobTotals<R> failed(String error) {
-    return new JobTotals<>(runs, failures + 1, work, error);
-  }
-
-  JobTotals<R> withoutError() {
-    return new JobTotals<>(runs, failures, work, null);
-  }
 }

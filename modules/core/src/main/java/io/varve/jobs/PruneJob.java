@@ -27,16 +27,13 @@ public final class PruneJob implements Job<PruneResult> {
 
   private final AtomicReference<@Nullable RetentionPolicy> announced = new AtomicReference<>();
   private final Supplier<MvccStore> store;
-  private final FailedStore failedStore;
+  private final JobHistory<PruneResult> history;
   private final Duration budget;
-
-  /** Written by one run at a time, and read by any thread. */
-  private volatile JobTotals<PruneResult> stats = new JobTotals<>(0, 0, PruneResult.NONE, null);
 
   /** A job that prunes the {@code store} in use, for {@code budget} at a time. */
   public PruneJob(Supplier<MvccStore> store, Duration budget) {
     this.store = store;
-    this.failedStore = new FailedStore(store);
+    this.history = new JobHistory<>(store, PruneResult.NONE);
     this.budget = budget;
   }
 
@@ -134,19 +131,13 @@ public final class PruneJob implements Job<PruneResult> {
   }
 
   private PruneResult run(PruneRequest request) {
-    try {
-      MvccStore now = store.get();
-      logRetention(now.retention());
-      PruneResult run = now.prune(request);
-      if (!request.dryRun()) {
-        stats = stats.succeeded(stats.work().plus(run));
-      }
-      return run;
-    } catch (RuntimeException e) {
-      failedStore.note();
-      stats = stats.failed(e.toString());
-      throw e;
-    }
+    return history.record(
+        () -> {
+          MvccStore now = store.get();
+          logRetention(now.retention());
+          return now.prune(request);
+        },
+        request.dryRun() ? null : PruneResult::plus);
   }
 
   /**
@@ -155,11 +146,11 @@ public final class PruneJob implements Job<PruneResult> {
    */
   long removedBytes() {
     StoreCompaction compaction = store.get().compaction();
-    return stats.work().bytes() + compaction.finishedJobBytes() + compaction.removedMetaBytes();
+    return stats().work().bytes() + compaction.finishedJobBytes() + compaction.removedMetaBytes();
   }
 
   /** All prunes since the start; a dry run does not count. */
   public JobTotals<PruneResult> stats() {
-    return failedStore.isReplaced() ? stats.withoutError() : stats;
+    return history.totals();
   }
 }
