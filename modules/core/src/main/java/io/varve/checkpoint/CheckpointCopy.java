@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Verifies a checkpoint that arrives file by file from outside. Thread-safe. */
-public final class CheckpointCopy {
+public record CheckpointCopy(CheckpointManifest manifest) {
   /** The prefix of the paths of the database files. */
   public static final String DATABASE_PREFIX = CheckpointVerifier.DATABASE + "/";
 
@@ -21,12 +21,6 @@ public final class CheckpointCopy {
 
   /** The path of the checksums. */
   public static final String CHECKSUMS = ChecksumFile.NAME;
-
-  private final CheckpointManifest manifest;
-
-  private CheckpointCopy(CheckpointManifest manifest) {
-    this.manifest = manifest;
-  }
 
   /** Whether {@code text} has the form of the id of a checkpoint. */
   public static boolean isId(String text) {
@@ -71,10 +65,6 @@ public final class CheckpointCopy {
         "The backup is damaged. "
             + problem
             + " Copy it again from its origin, or use another one.");
-  }
-
-  public CheckpointManifest manifest() {
-    return manifest;
   }
 
   /**

@@ -2,10 +2,7 @@ package io.varve.checkpoint;
 
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
-import io.varve.mvcc.erasure.ErasureLedger;
-import io.varve.mvcc.erasure.ErasureTable;
 import io.varve.mvcc.read.StateDigest;
-import io.varve.mvcc.recovery.RestorePreparer;
 import io.varve.storage.StorageFile;
 import io.varve.storage.StorageService;
 import java.io.IOException;
@@ -55,33 +52,8 @@ public final class CheckpointReader {
     return storage;
   }
 
-  /** Returns the highest revision that the store in {@code database} may have assigned. */
-  long lastAssigned(Path database) {
-    return reading(database, RestorePreparer::lastAssigned);
-  }
-
-  /**
-   * Returns the revision of the newest erasure that is complete in the store in {@code database}.
-   * That store contains no value that this erasure or an earlier erasure covers.
-   */
-  long erasedTo(Path database) {
-    return reading(database, storage -> new ErasureTable(storage).erasedTo());
-  }
-
-  /**
-   * Adds the erasures of the store in {@code database} to a ledger. Returns false if that store has
-   * another lineage.
-   */
-  boolean copyErasures(Path database, ErasureLedger ledger) {
-    return reading(database, ledger::adopt);
-  }
-
-  /** The name of the log of the store in {@code database}, or null if it has none. */
-  @Nullable String logOf(Path database) {
-    return reading(database, RestorePreparer::logOf);
-  }
-
-  private <T extends @Nullable Object> T reading(Path database, Function<StorageService, T> work) {
+  /** Opens a database for the time of {@code work}. */
+  <T extends @Nullable Object> T reading(Path database, Function<StorageService, T> work) {
     Path infoLogs = newTemporaryDirectory();
     try (StorageService storage = opening.apply(database, infoLogs)) {
       return work.apply(storage);

@@ -2,7 +2,6 @@ package io.varve.checkpoint;
 
 import static java.util.function.Predicate.not;
 
-import io.varve.model.LimitErrors;
 import io.varve.model.Revision;
 import io.varve.model.StoreErrors;
 import io.varve.model.StoreId;
@@ -15,9 +14,7 @@ import io.varve.mvcc.recovery.WarningNames;
 import io.varve.mvcc.schema.StoreMeta;
 import io.varve.storage.StorageService;
 import io.varve.txn.coordination.RestoredJobs;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -25,7 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,9 +39,6 @@ final class CheckpointRestorer {
    */
   static final String RESTORED = "RESTORED";
 
-  /** Spare disk space for the engine, which writes a little when it opens the copy. */
-  private static final long SPARE_BYTES = 16L << 20;
-
   /**
    * The directory in which a forced restore, or one at startup, keeps the stores that it has
    * replaced.
@@ -53,6 +46,7 @@ final class CheckpointRestorer {
   static final String REPLACED = "replaced";
 
   private final Path dataDirectory;
+  private final Path database;
   private final CheckpointEngine engine;
   private final CheckpointReader content;
   private final Supplier<StoreId> newIds;
@@ -69,14 +63,14 @@ final class CheckpointRestorer {
   CheckpointRestorer(
       Path dataDirectory,
       CheckpointEngine engine,
-      CheckpointReader content,
       Supplier<StoreId> newIds,
       ErasureLookup backup,
       InstantSource clock,
       FileOperations disk) {
     this.dataDirectory = dataDirectory;
+    this.database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
     this.engine = engine;
-    this.content = content;
+    this.content = new CheckpointReader(engine);
     this.newIds = newIds;
     this.backup = backup;
     this.clock = clock;
@@ -90,8 +84,8 @@ final class CheckpointRestorer {
    */
   RestoredCheckpoint restore(
       CheckpointManifest manifest, Path checkpoint, @Nullable String mark, StoreRestarter swap) {
-    requireSpace(dataDirectory, manifest.bytes());
-    return replaceWith(
+    RestoreSource.requireSpace(dataDirectory, manifest.bytes());
+    return restore(
         staging -> {
           copy(checkpoint, staging);
           return new RestoreSource.Copy(
@@ -104,12 +98,8 @@ final class CheckpointRestorer {
         swap);
   }
 
-  /** Restores a backup. */
-  RestoredCheckpoint restore(RestoreSource source, @Nullable String mark, StoreRestarter swap) {
-    return replaceWith(source::copyTo, mark, swap);
-  }
-
-  private RestoredCheckpoint replaceWith(
+  /** Restores the database that {@code copying} writes to an empty directory. */
+  RestoredCheckpoint restore(
       Function<Path, RestoreSource.Copy> copying, @Nullable String mark, StoreRestarter swap) {
     Path staging = dataDirectory.resolve(DataDirectoryRestore.STAGING);
     try {
@@ -131,27 +121,14 @@ final class CheckpointRestorer {
     }
   }
 
-  static void requireSpace(Path directory, long bytes) {
-    long free;
-    try {
-      free = Files.getFileStore(directory).getUsableSpace();
-    } catch (IOException e) {
-      throw StoreErrors.io("read the free disk space", e.toString(), e);
-    }
-    if (free < bytes + SPARE_BYTES) {
-      throw LimitErrors.noSpaceToRestore(bytes + SPARE_BYTES, free);
-    }
-  }
-
   /** Copies the database, and checks the copied bytes against the checksums of the checkpoint. */
   private void copy(Path checkpoint, Path staging) {
-    SortedMap<String, String> sums =
-        ChecksumFile.parse(FileOperations.read(checkpoint.resolve(ChecksumFile.NAME)));
+    Map<String, String> sums = CheckpointVerifier.sums(checkpoint);
     for (Path file : FileOperations.list(checkpoint.resolve(CheckpointVerifier.DATABASE))) {
       String name = FileOperations.name(file);
       String copied = disk.copy(file, staging.resolve(name));
       String path = CheckpointVerifier.DATABASE + "/" + name;
-      if (sums == null || !copied.equals(sums.get(path))) {
+      if (!copied.equals(sums.get(path))) {
         throw StoreErrors.checkpointDamaged(
             FileOperations.name(checkpoint), "File " + path + " was changed.");
       }
@@ -222,9 +199,8 @@ final class CheckpointRestorer {
    */
   private boolean adoptErasuresOfReplacedStore(
       RestoreSource.Copy staged, ErasureLedger ledger, List<String> warnings) {
-    Path database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
     try {
-      if (hasTables(database) && content.copyErasures(database, ledger)) {
+      if (hasTables() && content.reading(database, ledger::adopt)) {
         return true;
       }
       warnings.add(
@@ -293,13 +269,13 @@ final class CheckpointRestorer {
     try {
       disk.createDirectories(scratch);
       var _ = source.copyTo(scratch);
-      var _ = content.copyErasures(scratch, ledger);
+      var _ = content.reading(scratch, ledger::adopt);
     } finally {
       disk.deleteTree(scratch);
     }
   }
 
-  private static boolean hasTables(Path database) {
+  private boolean hasTables() {
     return FileOperations.list(database).stream()
         .anyMatch(file -> FileOperations.name(file).endsWith(".sst"));
   }
@@ -308,8 +284,8 @@ final class CheckpointRestorer {
   RestoredCheckpoint keepingReplaced(long keepFreeBytes, Supplier<RestoredCheckpoint> swap) {
     String outcome;
     try {
-      requireSpace(dataDirectory, keepFreeBytes);
-      outcome = keep(dataDirectory.resolve(DataDirectoryRestore.DATABASE));
+      RestoreSource.requireSpace(dataDirectory, keepFreeBytes);
+      outcome = keep();
       keepsReplaced = true;
     } catch (StoreException e) {
       outcome = "The replaced store is gone, because it could not be kept (" + e.code() + ").";
@@ -323,12 +299,11 @@ final class CheckpointRestorer {
 
   /** The name of the log of the store in the data directory, which is removed with that store. */
   private @Nullable String replacedLog() {
-    Path database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
     if (!FileOperations.exists(database) || keepsReplaced) {
       return null;
     }
     try {
-      return content.logOf(database);
+      return content.reading(database, RestorePreparer::logOf);
     } catch (StoreException e) {
       log.warn(
           "The commit log of the replaced store is not deleted, because its name cannot be read."
@@ -359,7 +334,7 @@ final class CheckpointRestorer {
       disk.deleteTree(next);
       disk.write(next, (mark + "\n").getBytes(StandardCharsets.US_ASCII));
       disk.rename(next, markFile());
-      disk.sync(dataDirectory.resolve(DataDirectoryRestore.DATABASE));
+      disk.sync(database);
     } catch (StoreException e) {
       log.warn(
           "Cannot record varve.restore-to; remove it together with varve.restore. {}",
@@ -368,7 +343,7 @@ final class CheckpointRestorer {
   }
 
   Path markFile() {
-    return dataDirectory.resolve(DataDirectoryRestore.DATABASE).resolve(RESTORED);
+    return database.resolve(RESTORED);
   }
 
   /**
@@ -378,18 +353,20 @@ final class CheckpointRestorer {
    */
   StoreRestarter atStart() {
     return work -> {
-      Path database = dataDirectory.resolve(DataDirectoryRestore.DATABASE);
       long lastAssigned = 0;
       try {
-        lastAssigned = FileOperations.exists(database) ? content.lastAssigned(database) : 0;
+        lastAssigned =
+            FileOperations.exists(database)
+                ? content.reading(database, RestorePreparer::lastAssigned)
+                : 0;
         keepsReplaced = lastAssigned > 0;
       } catch (StoreException e) {
         log.warn("Cannot read the store that is replaced: {} The restore continues", e.detail());
-        keepsReplaced = hasTables(database);
+        keepsReplaced = hasTables();
       }
       try {
         if (keepsReplaced) {
-          log.warn(keep(database));
+          log.warn(keep());
         }
         return work.apply(Math.max(lastAssigned, RestorePreparer.lastSynced(dataDirectory)));
       } finally {
@@ -403,7 +380,7 @@ final class CheckpointRestorer {
    * cannot be linked, because they change again if the restore fails. Returns a sentence for the
    * operator.
    */
-  private String keep(Path database) {
+  private String keep() {
     Path parent = dataDirectory.resolve(REPLACED);
     String stamp = CheckpointId.stampOf(clock.instant());
     Path kept = parent.resolve(stamp);

@@ -1,6 +1,5 @@
 package io.varve.checkpoint;
 
-import io.varve.migration.Formats;
 import io.varve.model.Revision;
 import io.varve.model.Sha256;
 import io.varve.model.StoreErrors;
@@ -121,8 +120,7 @@ public final class CheckpointService {
     this.content = new CheckpointReader(engine);
     this.verifier = new CheckpointVerifier(content);
     this.restorer =
-        new CheckpointRestorer(
-            settings.dataDirectory(), engine, content, newIds, backup, clock, disk);
+        new CheckpointRestorer(settings.dataDirectory(), engine, newIds, backup, clock, disk);
   }
 
   /** Returns the store in use. */
@@ -163,7 +161,7 @@ public final class CheckpointService {
         settings.directory().resolve("temporary-" + temporaries.incrementAndGet() + UNFINISHED);
     try {
       return new TemporaryCheckpoint(
-          building, build(building, clock.instant(), CheckpointOrigin.MANUAL), disk);
+          building, build(building, clock.instant(), CheckpointOrigin.MANUAL));
     } catch (RuntimeException e) {
       disk.deleteTreeQuietly(building);
       throw e;
@@ -181,10 +179,13 @@ public final class CheckpointService {
       sums.put(file.getKey(), FileOperations.sha256(file.getValue()));
       bytes += FileOperations.size(file.getValue());
     }
+    var id = new CheckpointId(CheckpointId.stampOf(createdAt), created.revision().value(), 1);
+    while (FileOperations.exists(pathOf(id))) {
+      id = id.next();
+    }
     CheckpointManifest manifest =
         new CheckpointManifest(
-            freeId(
-                new CheckpointId(CheckpointId.stampOf(createdAt), created.revision().value(), 1)),
+            id.text(),
             created,
             createdAt,
             origin,
@@ -213,36 +214,25 @@ public final class CheckpointService {
     }
   }
 
-  private String freeId(CheckpointId wanted) {
-    CheckpointId id = wanted;
-    while (FileOperations.exists(pathOf(id))) {
-      id = id.next();
-    }
-    return id.text();
-  }
-
   /** Lists all checkpoints, newest first, including corrupt ones. */
   public List<Checkpoint> list() {
-    return ids().stream()
-        .map(id -> new Checkpoint(id.text(), ManifestFile.read(pathOf(id))))
-        .toList();
+    return ids().stream().map(this::read).toList();
   }
 
   private List<CheckpointId> ids() {
-    List<CheckpointId> ids = new ArrayList<>();
-    for (Path entry : FileOperations.list(settings.directory())) {
-      CheckpointId id = CheckpointId.parse(FileOperations.name(entry));
-      if (id != null && FileOperations.isDirectory(entry)) {
-        ids.add(id);
-      }
-    }
-    ids.sort(Comparator.reverseOrder());
-    return ids;
+    return FileOperations.list(settings.directory()).stream()
+        .filter(Checkpoint::isAt)
+        .map(entry -> Objects.requireNonNull(CheckpointId.parse(FileOperations.name(entry))))
+        .sorted(Comparator.reverseOrder())
+        .toList();
   }
 
   public Checkpoint get(String id) {
-    CheckpointId found = require(id);
-    return new Checkpoint(found.text(), ManifestFile.read(pathOf(found)));
+    return read(require(id));
+  }
+
+  private Checkpoint read(CheckpointId id) {
+    return Checkpoint.at(pathOf(id));
   }
 
   private CheckpointId require(String text) {
@@ -339,7 +329,7 @@ public final class CheckpointService {
           // it.
           Predicate<Path> unchanged = CheckpointVerifier.unchanged();
           Predicate<CheckpointId> isIntact =
-              id -> !hasOtherFormat(id) && unchanged.test(pathOf(id));
+              id -> !read(id).hasOtherFormat() && unchanged.test(pathOf(id));
           CheckpointId newestValid = newestValid(isIntact);
           if (newestValid == null) {
             return 0;
@@ -359,28 +349,20 @@ public final class CheckpointService {
    * clock may have been ahead.
    */
   private List<CheckpointId> byRevision() {
-    return ids().stream().sorted(Comparator.comparingLong(this::revision).reversed()).toList();
-  }
-
-  private long revision(CheckpointId id) {
-    CheckpointManifest manifest = ManifestFile.read(pathOf(id));
-    return manifest == null ? 0 : manifest.revision();
+    return ids().stream()
+        .sorted(Comparator.comparingLong((CheckpointId id) -> read(id).revision()).reversed())
+        .toList();
   }
 
   private boolean isScheduled(CheckpointId id) {
-    CheckpointManifest manifest = ManifestFile.read(pathOf(id));
+    CheckpointManifest manifest = read(id).manifest();
     return manifest != null && manifest.origin() == CheckpointOrigin.SCHEDULED;
-  }
-
-  private boolean hasOtherFormat(CheckpointId id) {
-    CheckpointManifest manifest = ManifestFile.read(pathOf(id));
-    return manifest != null && !Formats.isKnown(manifest.descriptor().formatVersion());
   }
 
   private @Nullable CheckpointId newestValid(Predicate<CheckpointId> isIntact) {
     for (CheckpointId id : byRevision()) {
       boolean wasValid = id.equals(lastValid) && !corrupt.contains(id);
-      if ((wasValid && isIntact.test(id)) || (!hasOtherFormat(id) && verify(id).ok())) {
+      if ((wasValid && isIntact.test(id)) || (!read(id).hasOtherFormat() && verify(id).ok())) {
         return id;
       }
     }
@@ -417,7 +399,7 @@ public final class CheckpointService {
     return exclusively(
         () -> {
           precondition.run();
-          return restorer.restore(source, restorer.mark(), lockedWhileClosed(swap));
+          return restorer.restore(source::copyTo, restorer.mark(), lockedWhileClosed(swap));
         });
   }
 
@@ -512,8 +494,8 @@ public final class CheckpointService {
     }
 
     String whole = source.nameWithoutTarget();
-    String lines = markOf(source) + (whole == null ? "" : '\n' + markOfEarlierMoment(whole));
-    return restorer.restore(source, markWith(lines), restorer.atStart());
+    String lines = markOf(source.name()) + (whole == null ? "" : '\n' + markOfEarlierMoment(whole));
+    return restorer.restore(source::copyTo, markWith(lines), restorer.atStart());
   }
 
   /**
@@ -524,7 +506,7 @@ public final class CheckpointService {
     String whole = source.nameWithoutTarget();
     List<String> marks = restoredMarks(settings.dataDirectory());
     if (whole != null
-        && marks.contains(markOf(source))
+        && marks.contains(markOf(source.name()))
         && !marks.contains(markOfEarlierMoment(whole))) {
       restorer.replaceMark(markWith(markOfEarlierMoment(whole)));
     }
@@ -535,11 +517,7 @@ public final class CheckpointService {
    * either unchanged or without its target.
    */
   public static List<String> marksIfLeftOver(RestoreSource source) {
-    return List.of(markOf(source), markOfEarlierMoment(source.name()));
-  }
-
-  private static String markOf(RestoreSource source) {
-    return markOf(source.name());
+    return List.of(markOf(source.name()), markOfEarlierMoment(source.name()));
   }
 
   private static String markOf(String name) {
@@ -552,8 +530,7 @@ public final class CheckpointService {
 
   /** Whether {@code source} has no target, and an earlier start has restored it with a target. */
   public boolean hasLostItsTarget(RestoreSource source) {
-    String mark = restorer.mark();
-    return mark != null && mark.lines().anyMatch(markOfEarlierMoment(source.name())::equals);
+    return restoredMarks(settings.dataDirectory()).contains(markOfEarlierMoment(source.name()));
   }
 
   /** Returns the valid lines of the file RESTORED, which name what the starts have restored. */
@@ -580,7 +557,7 @@ public final class CheckpointService {
 
   /** Whether no earlier start has restored {@code source}. Changes nothing. */
   public boolean willRestoreAtStart(RestoreSource source) {
-    return !wasRestored(markOf(source));
+    return !wasRestored(markOf(source.name()));
   }
 
   /**
@@ -591,7 +568,7 @@ public final class CheckpointService {
     CheckpointId found = CheckpointId.parse(id);
     return found != null
         && FileOperations.isDirectory(pathOf(found))
-        && !hasOtherFormat(found)
+        && !read(found).hasOtherFormat()
         && !wasRestored(id);
   }
 

@@ -9,7 +9,6 @@ import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -18,10 +17,10 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -144,17 +143,14 @@ final class FileOperations {
 
   /** Lists the entries of a directory, sorted; empty if the directory does not exist. */
   static List<Path> list(Path directory) {
-    List<Path> entries = new ArrayList<>();
     if (!exists(directory)) {
-      return entries;
+      return List.of();
     }
-    try (DirectoryStream<Path> found = Files.newDirectoryStream(directory)) {
-      found.forEach(entries::add);
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.sorted().toList();
     } catch (IOException e) {
       throw failed("list", directory, e);
     }
-    entries.sort(null);
-    return entries;
   }
 
   static boolean exists(Path path) {

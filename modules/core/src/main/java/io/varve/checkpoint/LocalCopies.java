@@ -2,6 +2,7 @@ package io.varve.checkpoint;
 
 import io.varve.model.api.StoreException;
 import io.varve.model.history.Erasure;
+import io.varve.mvcc.erasure.ErasureTable;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -86,7 +87,8 @@ public final class LocalCopies {
 
   private long readErasedTo(String id) {
     try {
-      return reader.erasedTo(settings.directory().resolve(id).resolve(CheckpointVerifier.DATABASE));
+      Path database = settings.directory().resolve(id).resolve(CheckpointVerifier.DATABASE);
+      return reader.reading(database, storage -> new ErasureTable(storage).erasedTo());
     } catch (StoreException _) {
       return 0; // a damaged checkpoint may have anything
     }

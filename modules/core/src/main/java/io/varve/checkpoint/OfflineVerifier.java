@@ -1,6 +1,5 @@
 package io.varve.checkpoint;
 
-import io.varve.migration.Formats;
 import io.varve.storage.StorageService;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -10,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Verifies checkpoints without a running service, and changes nothing. Thread-safe. */
 public final class OfflineVerifier {
-
   private final CheckpointVerifier verifier;
 
   /**
@@ -39,22 +37,12 @@ public final class OfflineVerifier {
   /** Verifies all checkpoints in {@code parent} that this version can read, newest first. */
   public List<Result> verifyAll(Path parent) {
     return FileOperations.list(parent).stream()
-        .filter(
-            entry ->
-                CheckpointId.parse(FileOperations.name(entry)) != null
-                    && FileOperations.isDirectory(entry))
-        .filter(entry -> !hasOtherFormat(ManifestFile.read(entry)))
-        .map(this::verify)
-        .sorted(Comparator.comparingLong(OfflineVerifier::revision).reversed())
+        .filter(Checkpoint::isAt)
+        .map(Checkpoint::at)
+        .filter(checkpoint -> !checkpoint.hasOtherFormat())
+        .sorted(Comparator.comparingLong(Checkpoint::revision).reversed())
+        .map(checkpoint -> verify(parent.resolve(checkpoint.id())))
         .toList();
-  }
-
-  private static boolean hasOtherFormat(@Nullable CheckpointManifest manifest) {
-    return manifest != null && !Formats.isKnown(manifest.descriptor().formatVersion());
-  }
-
-  private static long revision(Result result) {
-    return result.manifest() == null ? 0 : result.manifest().revision();
   }
 
   /** Verifies a checkpoint, whose directory may have any name. Throws {@code UNKNOWN_FORMAT}. */

@@ -1,6 +1,10 @@
 package io.varve.checkpoint;
 
+import io.varve.model.LimitErrors;
 import io.varve.model.Revision;
+import io.varve.model.StoreErrors;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -66,6 +70,15 @@ public interface RestoreSource {
 
   /** Throws {@code DISK_FULL} unless the disk of {@code directory} can take a copy of this size. */
   static void requireSpace(Path directory, long bytes) {
-    CheckpointRestorer.requireSpace(directory, bytes);
+    long needed = bytes + (16L << 20); // the engine writes a little when it opens the copy
+    long free;
+    try {
+      free = Files.getFileStore(directory).getUsableSpace();
+    } catch (IOException e) {
+      throw StoreErrors.io("read the free disk space", e.toString(), e);
+    }
+    if (free < needed) {
+      throw LimitErrors.noSpaceToRestore(needed, free);
+    }
   }
 }

@@ -12,7 +12,7 @@ import java.time.Instant;
  * than any store can commit. As a result, clients that do not check the store id, such as the
  * clients of the etcd API, never see the same revision twice.
  */
-final class RevisionJump {
+public final class RevisionJump {
   private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
   /**
@@ -39,7 +39,7 @@ final class RevisionJump {
    * Returns the ceiling of a store that is restored at {@code now}, which is above {@code
    * highestKnown}.
    */
-  static long ceiling(long highestKnown, Instant now) {
+  public static long ceiling(long highestKnown, Instant now) {
     long elapsedMs =
         Math.clamp(Duration.between(EPOCH, now).toMillis(), 0, MAX_BY_CLOCK / REVISIONS_PER_MS);
     long byClock = elapsedMs * REVISIONS_PER_MS;

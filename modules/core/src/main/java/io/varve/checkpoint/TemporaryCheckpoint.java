@@ -8,21 +8,8 @@ import java.util.SequencedMap;
  * A verified checkpoint that is not listed, and exists only to be copied elsewhere. Closing the
  * checkpoint deletes it. After a crash, the next start deletes the checkpoint. Not thread-safe.
  */
-public final class TemporaryCheckpoint implements AutoCloseable {
-  private final Path directory;
-  private final CheckpointManifest manifest;
-  private final FileOperations disk;
-
-  TemporaryCheckpoint(Path directory, CheckpointManifest manifest, FileOperations disk) {
-    this.directory = directory;
-    this.manifest = manifest;
-    this.disk = disk;
-  }
-
-  public CheckpointManifest manifest() {
-    return manifest;
-  }
-
+public record TemporaryCheckpoint(Path directory, CheckpointManifest manifest)
+    implements AutoCloseable {
   /** Returns its files by relative path: the database, then the manifest, then the checksums. */
   public SequencedMap<String, Path> files() {
     SequencedMap<String, Path> files = new LinkedHashMap<>(ChecksumFile.files(directory));
@@ -33,6 +20,6 @@ public final class TemporaryCheckpoint implements AutoCloseable {
 
   @Override
   public void close() {
-    disk.deleteTreeQuietly(directory);
+    FileOperations.REAL.deleteTreeQuietly(directory);
   }
 }

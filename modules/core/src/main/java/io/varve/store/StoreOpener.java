@@ -2,7 +2,7 @@ package io.varve.store;
 
 import io.varve.backpressure.WriteAdmission;
 import io.varve.checkpoint.DataDirectoryRestore;
-import io.varve.checkpoint.InPlaceRestore;
+import io.varve.checkpoint.RevisionJump;
 import io.varve.checkpoint.StoreCopy;
 import io.varve.log.LogReplication;
 import io.varve.log.file.DiskLogDirectory;
@@ -18,12 +18,14 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.MvccStoreFactory;
 import io.varve.mvcc.recovery.CommitLogOptions;
 import io.varve.mvcc.recovery.ReopenState;
+import io.varve.mvcc.recovery.RestorePreparer;
 import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbLock;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.storage.rocksdb.RocksDbStorageService;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -87,7 +89,7 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
    * does not accept the writes of a recovery, a reopening would fail, and the store could then no
    * longer serve reads.
    */
-  public static boolean mayReopen(WriteAdmission admission, Path data, Path logs) {
+  private static boolean mayReopen(WriteAdmission admission, Path data, Path logs) {
     if (admission.policy().isDiskFull()) {
       return false;
     }
@@ -173,10 +175,23 @@ public record StoreOpener(RocksDbSettings engine, MvccSettings settings, Instant
     return new StoreOpener(engine, settings.with(settings.logs().with(replication)), clock);
   }
 
-  /** Applies {@link InPlaceRestore} to the store, which must be closed. Returns its new id. */
+  /**
+   * Treats the closed store as a restored copy of itself. That is necessary if clients may have
+   * seen later commits which no longer exist, because their revisions must not be used again. One
+   * synced write gives the store a new id, which is returned, and a higher ceiling, and removes its
+   * position in a Raft log. The next start deletes its commit log. Throws {@code STORAGE_CORRUPTED}
+   * if the store is not flushed up to {@code newest}.
+   */
   public StoreId restoreInPlace(Revision newest) {
     try (StorageService storage = RocksDbStorageService.open(engine)) {
-      return InPlaceRestore.run(storage, newest, clock.instant());
+      StoreId id = StoreId.of(new SecureRandom().nextLong());
+      Instant now = clock.instant();
+      long ceiling = RevisionJump.ceiling(RestorePreparer.lastAssigned(storage), now);
+      // The missing commits can have any time after that of the newest commit.
+      var _ =
+          RestorePreparer.prepare(
+              storage, newest, Instant.EPOCH, now, id, ceiling, RestorePreparer.logOf(storage));
+      return id;
     }
   }
 
