@@ -41,28 +41,29 @@ final class IntervalTree<T> {
    * @param priority a random number, which keeps the tree balanced whatever ranges clients choose
    */
   IntervalTree<T> with(KeyRange range, T item, int priority) {
-    Node<T> same = find(root, range);
-    if (same != null) {
-      List<T> items = new ArrayList<>(same.items);
-      items.add(item);
-      return new IntervalTree<>(replace(root, range, items));
-    }
-    Node<T> added = new Node<>(range, List.of(item), priority, null, null);
-    return new IntervalTree<>(join(join(below(root, range), added), above(root, range)));
+    Node<T> same = find(range);
+    List<T> items = new ArrayList<>(same == null ? List.of() : same.items);
+    items.add(item);
+    return replacing(range, items, same == null ? priority : same.priority);
   }
 
   /** Returns an index with one occurrence of {@code item} removed. */
   IntervalTree<T> without(KeyRange range, T item) {
-    Node<T> same = find(root, range);
+    Node<T> same = find(range);
     if (same == null) {
       return this;
     }
     List<T> items = new ArrayList<>(same.items);
     items.remove(item);
-    return new IntervalTree<>(
+    return replacing(range, items, same.priority);
+  }
+
+  private IntervalTree<T> replacing(KeyRange range, List<T> items, int priority) {
+    Node<T> node =
         items.isEmpty()
-            ? join(below(root, range), above(root, range))
-            : replace(root, range, items));
+            ? null
+            : new Node<>(range, List.copyOf(items), priority, null, null, range.end());
+    return new IntervalTree<>(join(join(below(root, range), node), above(root, range)));
   }
 
   /**
@@ -107,8 +108,8 @@ final class IntervalTree<T> {
     }
   }
 
-  private static <T> @Nullable Node<T> find(@Nullable Node<T> node, KeyRange range) {
-    Node<T> at = node;
+  private @Nullable Node<T> find(KeyRange range) {
+    Node<T> at = root;
     while (at != null) {
       int order = ORDER.compare(range, at.range);
       if (order == 0) {
@@ -117,20 +118,6 @@ final class IntervalTree<T> {
       at = order < 0 ? at.left : at.right;
     }
     return null;
-  }
-
-  private static <T> @Nullable Node<T> replace(
-      @Nullable Node<T> node, KeyRange range, List<T> items) {
-    if (node == null) {
-      return null;
-    }
-    int order = ORDER.compare(range, node.range);
-    if (order == 0) {
-      return new Node<>(range, List.copyOf(items), node.priority, node.left, node.right);
-    }
-    return order < 0
-        ? node.with(replace(node.left, range, items), node.right)
-        : node.with(node.left, replace(node.right, range, items));
   }
 
   /** The nodes before {@code range} in the order. */
@@ -163,33 +150,19 @@ final class IntervalTree<T> {
         : high.with(join(low, high.left), high.right);
   }
 
-  private static final class Node<T> {
-    private final KeyRange range;
-    private final List<T> items;
-    private final int priority;
-    private final @Nullable Node<T> left;
-    private final @Nullable Node<T> right;
-
-    /**
-     * The highest end of this node's range and of the ranges in its subtrees, or null if one of
-     * these ranges is unbounded.
-     */
-    private final @Nullable Key highestEnd;
-
-    Node(
-        KeyRange range,
-        List<T> items,
-        int priority,
-        @Nullable Node<T> left,
-        @Nullable Node<T> right) {
-      this.range = range;
-      this.items = items;
-      this.priority = priority;
-      this.left = left;
-      this.right = right;
-      this.highestEnd = higher(higher(range.end(), left), right);
-    }
-
+  /**
+   * A range with its items.
+   *
+   * @param highestEnd the highest end of this range and of the ranges in the subtrees, or null if
+   *     one of these ranges is unbounded
+   */
+  private record Node<T>(
+      KeyRange range,
+      List<T> items,
+      int priority,
+      @Nullable Node<T> left,
+      @Nullable Node<T> right,
+      @Nullable Key highestEnd) {
     private static <T> @Nullable Key higher(@Nullable Key end, @Nullable Node<T> below) {
       if (end == null || below == null) {
         return end;
@@ -199,7 +172,8 @@ final class IntervalTree<T> {
     }
 
     Node<T> with(@Nullable Node<T> newLeft, @Nullable Node<T> newRight) {
-      return new Node<>(range, items, priority, newLeft, newRight);
+      Key end = higher(higher(range.end(), newLeft), newRight);
+      return new Node<>(range, items, priority, newLeft, newRight, end);
     }
   }
 }

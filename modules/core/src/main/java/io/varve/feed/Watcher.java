@@ -389,17 +389,13 @@ public final class Watcher implements AutoCloseable {
   public void await(Duration limit) throws InterruptedException {
     releaseTaken();
     waiting = Thread.currentThread();
-    if (!isReady()) {
+    if (end == null && !hasMore()) {
       LockSupport.parkNanos(this, limit.toNanos());
     }
     waiting = null;
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
-  }
-
-  private boolean isReady() {
-    return end != null || hasMore();
   }
 
   /** Whether {@link #take} has something to do. */
