@@ -2,7 +2,9 @@ package io.varve.backpressure;
 
 import io.varve.backpressure.WriteAdmission.Admitted;
 import io.varve.model.LimitErrors;
+import io.varve.model.api.StoreException;
 import io.varve.model.history.RetentionPolicy;
+import java.util.function.Supplier;
 
 /**
  * Decides which writes are admitted, by the free disk space and the state of the engine. Has no
@@ -159,6 +161,10 @@ public record WriteRules(
    */
   public record Verdict(Alarm alarm, WriteAdmission.Policy policy) {
     public static final Verdict OK = new Verdict(Alarm.NONE, WriteAdmission.Policy.OPEN);
+
+    private Verdict(Alarm alarm, Admitted admitted, Supplier<StoreException> refusal) {
+      this(alarm, new WriteAdmission.Policy(admitted, refusal));
+    }
   }
 
   /** The reserve in force on a disk of this size. */
@@ -244,10 +250,19 @@ public record WriteRules(
   public Verdict evaluate(Verdict before, Reading reading) {
     Admitted byDisk = byDisk(before, reading);
     if (byDisk != Admitted.ALL) {
-      return diskFull(byDisk, reading);
+      long reserve = reserveBytes(reading.diskBytes());
+      return new Verdict(
+          Alarm.DISK,
+          byDisk,
+          () -> LimitErrors.diskFull(reading.freeBytes(), claimedBytes(reading, reserve), reserve));
     }
-    if (isOverQuota(before, reading)) {
-      return overQuota(reading);
+    long used = reading.storeBytes() + reading.pendingBytes();
+    double cleared = maxStoreBytes * QUOTA_CLEARED;
+    if (maxStoreBytes > 0 && used >= (before.alarm() == Alarm.QUOTA ? cleared : maxStoreBytes)) {
+      return new Verdict(
+          Alarm.QUOTA,
+          Admitted.DELETES,
+          () -> LimitErrors.storeFull(used, maxStoreBytes, (long) cleared));
     }
     return byBacklog(before, reading);
   }
@@ -264,11 +279,10 @@ public record WriteRules(
     if (stall >= 1) {
       return new Verdict(
           Alarm.STALL,
-          new WriteAdmission.Policy(
-              Admitted.NONE,
-              () ->
-                  LimitErrors.compactionBehind(
-                      reading.level0Files(), reading.compactionBytes(), STALL_RETRY_MS)));
+          Admitted.NONE,
+          () ->
+              LimitErrors.compactionBehind(
+                  reading.level0Files(), reading.compactionBytes(), STALL_RETRY_MS));
     }
     boolean isStillBehind =
         before.alarm() == Alarm.STALL
@@ -302,35 +316,6 @@ public record WriteRules(
 
   private static long threshold(long bytes, boolean isRaised) {
     return isRaised ? bytes / CLEAR_DENOMINATOR * CLEAR_NUMERATOR : bytes;
-  }
-
-  private Verdict diskFull(Admitted admitted, Reading reading) {
-    long reserve = reserveBytes(reading.diskBytes());
-    return new Verdict(
-        Alarm.DISK,
-        new WriteAdmission.Policy(
-            admitted,
-            () ->
-                LimitErrors.diskFull(
-                    reading.freeBytes(), claimedBytes(reading, reserve), reserve)));
-  }
-
-  private boolean isOverQuota(Verdict before, Reading reading) {
-    double cleared = before.alarm() == Alarm.QUOTA ? QUOTA_CLEARED : 1;
-    return maxStoreBytes > 0
-        && reading.storeBytes() + reading.pendingBytes() >= maxStoreBytes * cleared;
-  }
-
-  private Verdict overQuota(Reading reading) {
-    return new Verdict(
-        Alarm.QUOTA,
-        new WriteAdmission.Policy(
-            Admitted.DELETES,
-            () ->
-                LimitErrors.storeFull(
-                    reading.storeBytes() + reading.pendingBytes(),
-                    maxStoreBytes,
-                    (long) (maxStoreBytes * QUOTA_CLEARED))));
   }
 
   /**
