@@ -41,20 +41,18 @@ record ForwardedCallHandler(
 
   @Override
   public void serve(ForwardRequest forwarded, ForwardingService.Responder responder) {
-    runner.run(new Call(this, forwarded.getHttp(), responder));
+    runner.run(new Call(forwarded.getHttp(), responder));
   }
 
-  private static final class Call extends MessageCall {
-    private final ForwardedCallHandler handler;
+  private final class Call extends MessageCall {
     private final HttpCall sent;
     private final ForwardingService.Responder responder;
     private final int pathEnd;
     private final List<HttpHeader> responseHeaders = new ArrayList<>();
 
-    Call(ForwardedCallHandler handler, HttpCall sent, ForwardingService.Responder responder) {
-      super(sent.getBody().toByteArray(), PART_BYTES, handler.budget.open());
+    Call(HttpCall sent, ForwardingService.Responder responder) {
+      super(sent.getBody().toByteArray(), PART_BYTES, ForwardedCallHandler.this.budget.open());
       int mark = sent.getTarget().indexOf('?');
-      this.handler = handler;
       this.sent = sent;
       this.responder = responder;
       this.pathEnd = mark < 0 ? sent.getTarget().length() : mark;
@@ -63,7 +61,7 @@ record ForwardedCallHandler(
     @Override
     protected Identity authenticate() {
       return AuthenticationFilter.identify(
-          handler.authentication,
+          authentication,
           this,
           sent.hasCertificateSubject()
               ? new ClientCertificate(
@@ -74,7 +72,7 @@ record ForwardedCallHandler(
 
     @Override
     protected DataRoute operation() {
-      DataRoute route = handler.router.routeOf(this);
+      DataRoute route = router.routeOf(this);
       if (route == null) {
         throw StoreErrors.of(
             ErrorCode.NOT_FOUND,
@@ -95,7 +93,7 @@ record ForwardedCallHandler(
 
     @Override
     public String contextPath() {
-      return handler.context.getContextPath();
+      return context.getContextPath();
     }
 
     @Override

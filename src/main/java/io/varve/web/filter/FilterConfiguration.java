@@ -51,12 +51,8 @@ final class FilterConfiguration {
     filters.add(headers(securityHeaders::write));
     filters.add(beans.getBean(AuditLog.class));
     filters.add(beans.getBean(ProblemWriter.class)::rejectOnError);
-    filters.add(
-        new CrossSiteFilter(
-            settings.hosts(),
-            new CorsPolicy(
-                settings.allowedOrigins(),
-                beans.getBeanProvider(LocalPagesPath.class).getIfAvailable())));
+    LocalPagesPath localPages = beans.getBeanProvider(LocalPagesPath.class).getIfAvailable();
+    filters.add(new CrossSiteFilter(settings, localPages));
     filters.add(new BodyTimeoutFilter(settings.bodyTimeout()));
     if (!isManagement && beans.containsBean(ETCD_GATEWAY_FILTER)) {
       filters.add(beans.getBean(ETCD_GATEWAY_FILTER, ApiFilter.class));

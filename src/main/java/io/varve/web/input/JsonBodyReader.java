@@ -59,32 +59,32 @@ public final class JsonBodyReader extends RequestBodyAdviceAdapter {
   }
 
   /**
-   * Reads the body. Throws {@code MALFORMED_REQUEST}, also if it is empty or the JSON null, {@code
-   * REQUEST_TOO_LARGE} or {@code TOO_MANY_REQUESTS}.
+   * Reads the body. Throws {@code MALFORMED_REQUEST}, {@code REQUEST_TOO_LARGE} or {@code
+   * TOO_MANY_REQUESTS}.
+   *
+   * @param isRequired whether an empty body and the JSON null are malformed; if not, the result is
+   *     null
    */
-  public Object read(ApiCall call, ObjectReader reader) throws IOException {
-    Object value = readIfPresent(call, reader);
-    if (value == null) {
-      throw JsonErrorTranslator.of(null);
-    }
-    return value;
-  }
-
-  /** Reads the body as {@link #read} does, but returns null if it is empty or the JSON null. */
-  public @Nullable Object readIfPresent(ApiCall call, ObjectReader reader) throws IOException {
+  public @Nullable Object read(ApiCall call, ObjectReader reader, boolean isRequired)
+      throws IOException {
     long announced = call.contentLength();
     boolean isStreamable =
         reader.getValueType().isTypeOrSubTypeOf(StreamedJsonReader.Streamable.class);
     (isStreamable ? streamedLimit : limit).checkContentLength(announced);
     var body = new PushbackInputStream(call.body());
     int first = body.read();
-    if (first < 0) {
-      return null;
+    Object value = null;
+    if (first >= 0) {
+      body.unread(first);
+      boolean mayBeLarge = announced < 0 || announced > StreamedJsonReader.HEAP_BODY_BYTES;
+      value =
+          (isStreamable && mayBeLarge ? openStreamed(call, body) : open(call, body))
+              .parse(reader, pools);
     }
-    body.unread(first);
-    boolean mayBeLarge = announced < 0 || announced > StreamedJsonReader.HEAP_BODY_BYTES;
-    return (isStreamable && mayBeLarge ? openStreamed(call, body) : open(call, body))
-        .parse(reader, pools);
+    if (value == null && isRequired) {
+      throw JsonErrorTranslator.of(null);
+    }
+    return value;
   }
 
   private LimitedJsonBody openStreamed(ApiCall call, InputStream body) {

@@ -117,16 +117,6 @@ public final class Bytes {
     return new Bytes(array, false);
   }
 
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof Bytes that && Arrays.equals(array, that.array);
-  }
-
-  @Override
-  public int hashCode() {
-    return Arrays.hashCode(array);
-  }
-
   /** Shows only the length, because the bytes may be a stored value. */
   @Override
   public String toString() {

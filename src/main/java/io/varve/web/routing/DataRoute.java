@@ -83,9 +83,8 @@ public final class DataRoute {
       return call -> call;
     } else if (parameter.isAnnotationPresent(RequestBody.class)) {
       ObjectReader reader = bodies.readerFor(parameter.getParameterizedType());
-      return parameter.getAnnotation(RequestBody.class).required()
-          ? call -> bodies.read(call, reader)
-          : call -> bodies.readIfPresent(call, reader);
+      boolean isRequired = parameter.getAnnotation(RequestBody.class).required();
+      return call -> bodies.read(call, reader, isRequired);
     } else if (parameter.isAnnotationPresent(PathVariable.class) && segment > 0) {
       return call -> call.pathVariable(segment);
     }

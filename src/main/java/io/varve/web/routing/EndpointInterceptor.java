@@ -28,7 +28,8 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /** Runs the checks of an {@link Endpoint} around the calls of Spring MVC. Thread-safe. */
 @Component
-final class EndpointInterceptor implements HandlerInterceptor, WebMvcConfigurer {
+final class EndpointInterceptor
+    implements HandlerInterceptor, HandlerMethodArgumentResolver, WebMvcConfigurer {
   /** The prefix of the names of all controllers of the API, and of no other handlers. */
   private static final String API = "io.varve.web.";
 
@@ -42,25 +43,24 @@ final class EndpointInterceptor implements HandlerInterceptor, WebMvcConfigurer 
   /** Lets a method that Spring MVC calls take the {@link ApiCall}. */
   @Override
   public void addArgumentResolvers(List<HandlerMethodArgumentResolver> resolvers) {
-    resolvers.add(
-        new HandlerMethodArgumentResolver() {
-          @Override
-          public boolean supportsParameter(MethodParameter parameter) {
-            return parameter.getParameterType() == ApiCall.class;
-          }
+    resolvers.add(this);
+  }
 
-          @Override
-          public Object resolveArgument(
-              MethodParameter parameter,
-              @Nullable ModelAndViewContainer view,
-              NativeWebRequest request,
-              @Nullable WebDataBinderFactory binders) {
-            if (view != null) {
-              view.setRequestHandled(true); // as for a parameter with the response
-            }
-            return ApiRequest.of((HttpServletRequest) request.getNativeRequest()).call();
-          }
-        });
+  @Override
+  public boolean supportsParameter(MethodParameter parameter) {
+    return parameter.getParameterType() == ApiCall.class;
+  }
+
+  @Override
+  public Object resolveArgument(
+      MethodParameter parameter,
+      @Nullable ModelAndViewContainer view,
+      NativeWebRequest request,
+      @Nullable WebDataBinderFactory binders) {
+    if (view != null) {
+      view.setRequestHandled(true); // as for a parameter with the response
+    }
+    return ApiRequest.of((HttpServletRequest) request.getNativeRequest()).call();
   }
 
   @Override
