@@ -14,9 +14,7 @@ import io.varve.client.internal.http.TransportFailures;
 import io.varve.client.internal.json.ResponseJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import tools.jackson.core.JacksonException;
@@ -85,9 +83,7 @@ final class BulkLoader {
 
   BulkLoader(HttpTransport transport, PartLimits limits, Consumer<? super BulkChunk> progress) {
     this.transport = transport;
-    this.timeout =
-        Collections.min(List.of(transport.requestTimeout(), Call.NO_TIMEOUT))
-            .multipliedBy(SILENT_TIMEOUTS);
+    this.timeout = transport.requestTimeouts(SILENT_TIMEOUTS);
     this.limits = limits;
     this.provenBytes = limits.safeBytes();
     this.partBytes = provenBytes;

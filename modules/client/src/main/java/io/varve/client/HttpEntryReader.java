@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,29 +32,15 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Reads entries below a base path of the API. The path belongs either to the store or to a
  * transaction.
+ *
+ * @param send sends a request, with its retries
+ * @param point the query parameters that select a state of the past, or both states of a diff; null
+ *     for the newest
  */
-final class HttpEntryReader implements EntryReader {
+record HttpEntryReader(
+    ClientContext context, Function<Call, Response> send, String base, @Nullable String point)
+    implements EntryReader {
   private static final String SKIP_MISSING = "skipMissing";
-
-  private final ClientContext context;
-  private final Function<Call, Response> send;
-  private final String base;
-  private final @Nullable String point;
-
-  /**
-   * Reads below {@code base}.
-   *
-   * @param send sends a request, with its retries
-   * @param point the query parameters that select a state of the past, or both states of a diff;
-   *     null for the newest
-   */
-  HttpEntryReader(
-      ClientContext context, Function<Call, Response> send, String base, @Nullable String point) {
-    this.context = context;
-    this.send = send;
-    this.base = base;
-    this.point = point;
-  }
 
   @Override
   public JsonMapper jsonMapper() {
@@ -82,7 +69,7 @@ final class HttpEntryReader implements EntryReader {
     var reads = new ConditionalTransaction(List.of(), gets(keys), List.of(), null);
     Response response =
         send.apply(Call.of("POST", base + "/txn", Call.Kind.SAFE).json(RequestJson.of(reads)));
-    return byKey(response.read(json -> ResponseJson.results(json, response.storeId())));
+    return byKey(response.readOfStore(ResponseJson::results));
   }
 
   static List<VarveOperation> gets(Collection<VarveKey> keys) {
@@ -102,12 +89,12 @@ final class HttpEntryReader implements EntryReader {
 
   @Override
   public Stream<VarveEntry> scan(VarveScan scan) {
-    return pages(scan, false, null, ResponseJson::entry);
+    return entries(scan, null, ResponseJson::entry);
   }
 
   @Override
   public Stream<VarveKey> keys(VarveScan scan) {
-    return pages(scan, true, null, (node, storeId) -> ResponseJson.key(node));
+    return entries(scan, "keysOnly=true", (node, storeId) -> ResponseJson.key(node));
   }
 
   @Override
@@ -120,29 +107,29 @@ final class HttpEntryReader implements EntryReader {
    * Returns the keys of a range that were written or deleted after {@code revision}, page by page.
    */
   Stream<ChangedEntry> changedSince(VarveScan scan, long revision) {
-    return pages(scan, false, "changedSince=" + revision, (node, storeId) -> changed(node));
+    return entries(scan, "changedSince=" + revision, (node, storeId) -> changed(node));
   }
 
   /**
    * Returns the keys of a range that differ between two states, with their values, page by page.
    */
   Stream<KeyDifference> diff(VarveScan scan, boolean skipsMissing) {
-    return pages(
-        "/diff",
-        "differences",
-        scan,
-        query -> query.addFlag("values", true).addFlag(SKIP_MISSING, skipsMissing),
-        HttpEntryReader::difference);
+    return differences(scan, true, skipsMissing, HttpEntryReader::difference);
   }
 
   /** Returns the keys of a range that differ between two states, page by page. */
   Stream<VarveKey> diffKeys(VarveScan scan, boolean skipsMissing) {
-    return pages(
-        "/diff",
-        "differences",
-        scan,
-        query -> query.addFlag(SKIP_MISSING, skipsMissing),
-        (node, storeId) -> ResponseJson.key(node));
+    return differences(scan, false, skipsMissing, (node, storeId) -> ResponseJson.key(node));
+  }
+
+  private <T> Stream<T> differences(
+      VarveScan scan,
+      boolean withValues,
+      boolean skipsMissing,
+      BiFunction<JsonNode, String, T> item) {
+    Consumer<RequestPaths.Query> options =
+        query -> query.addFlag("values", withValues).addFlag(SKIP_MISSING, skipsMissing);
+    return pages("/diff", "differences", scan, options, item);
   }
 
   /** Returns the commits that changed a range, newest first, page by page. */
@@ -179,20 +166,10 @@ final class HttpEntryReader implements EntryReader {
         HttpEntryReader::difference);
   }
 
-  /** Converts an item of a response to an entry or a key. */
-  private interface Item<T> {
-    T of(JsonNode node, String storeId);
-  }
-
-  /**
-   * Scans a range page by page, and returns the items of all pages. Unless {@code filter} is null,
-   * it is added to the URL of every request, and must be an encoded query parameter such as {@code
-   * changedSince=5}.
-   */
-  private <T> Stream<T> pages(
-      VarveScan scan, boolean keysOnly, @Nullable String filter, Item<T> item) {
-    String options = keysOnly ? "keysOnly=true" : null;
-    return pages("/entries", "entries", scan, query -> query.addAll(options).addAll(filter), item);
+  /** Scans a range with an encoded query parameter such as {@code changedSince=5}, or with none. */
+  private <T> Stream<T> entries(
+      VarveScan scan, @Nullable String option, BiFunction<JsonNode, String, T> item) {
+    return pages("/entries", "entries", scan, query -> query.addAll(option), item);
   }
 
   /**
@@ -205,7 +182,7 @@ final class HttpEntryReader implements EntryReader {
       String member,
       VarveScan scan,
       Consumer<RequestPaths.Query> options,
-      Item<T> item) {
+      BiFunction<JsonNode, String, T> item) {
     Function<RequestPaths.Query, String> target =
         query -> {
           options.accept(query.add("limit", scan.pageSize()));
@@ -225,15 +202,19 @@ final class HttpEntryReader implements EntryReader {
    *
    * @param first the path and the query of the first page
    * @param next returns the path and the query that follow a page; empty for the last page
+   * @param item converts an item of a page, with the id of its store
    */
   private <T> Stream<T> follow(
-      String first, Function<JsonNode, Optional<String>> next, String member, Item<T> item) {
+      String first,
+      Function<JsonNode, Optional<String>> next,
+      String member,
+      BiFunction<JsonNode, String, T> item) {
     record Page<I>(List<I> items, Optional<String> next) {}
     Function<String, Page<T>> fetch =
         target -> {
           Response response = send.apply(Call.read(base + target));
           String storeId = response.storeId();
-          Function<JsonNode, T> reader = node -> item.of(node, storeId);
+          Function<JsonNode, T> reader = node -> item.apply(node, storeId);
           return response.read(
               page ->
                   new Page<>(ResponseJson.list(page.required(member), reader), next.apply(page)));

@@ -157,25 +157,16 @@ final class JsonValues {
   }
 
   private static VarveException wouldLoseFields(VarveEntry entry, Class<?> type) {
-    String detail =
-        "The value of key "
-            + entry.key()
-            + " has fields that "
-            + type.getName()
-            + " does not know, and this update cannot keep them. Add the fields to the class, or"
-            + " update the value as a JsonNode.";
-    return refusal(detail);
+    return refusal(
+        ("The value of key %s has fields that %s does not know, and this update cannot keep them."
+                + " Add the fields to the class, or update the value as a JsonNode.")
+            .formatted(entry.key(), type.getName()));
   }
 
   private static VarveException mismatch(String what, Class<?> type, String why) {
-    String detail =
-        what
-            + " is not the JSON of a "
-            + type.getName()
-            + " ("
-            + why
-            + "). Correct the value, or read it as another type.";
-    return refusal(detail);
+    return refusal(
+        "%s is not the JSON of a %s (%s). Correct the value, or read it as another type."
+            .formatted(what, type.getName(), why));
   }
 
   private static VarveException refusal(String detail) {

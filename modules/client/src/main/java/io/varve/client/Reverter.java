@@ -11,7 +11,6 @@ import io.varve.client.internal.json.JsonBody;
 import io.varve.client.internal.json.RequestJson;
 import io.varve.client.internal.json.ResponseJson;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -37,14 +36,12 @@ final class Reverter {
       Consumer<? super RevertResult> progress) {
     HttpTransport base = context.transport();
     HttpTransport transport = revert.isInParts() ? base.naming("Revert in parts") : base;
-    Duration timeout =
-        Collections.min(List.of(transport.requestTimeout(), Call.NO_TIMEOUT))
-            .multipliedBy(REQUEST_TIMEOUTS);
+    Duration timeout = transport.requestTimeouts(REQUEST_TIMEOUTS);
     HistoryPoint target = revert.target();
     RevertResult total = null;
     VarveKey next = null;
     do {
-      byte[] body = body(revert, target, ifUnchangedSince, next);
+      JsonBody body = body(revert, target, ifUnchangedSince, next);
       Response response = transport.send(callOf(context, revert).json(body), timeout);
       RevertResult part = response.read(json -> reverted(json, revert.dryRun()));
       next = response.<@Nullable VarveKey>read(json -> ResponseJson.keyOrNull(json, "nextKey"));
@@ -95,7 +92,7 @@ final class Reverter {
     return Stream.concat(earlier.stream(), later.stream()).limit(LISTED_KEYS).toList();
   }
 
-  private static byte[] body(
+  private static JsonBody body(
       VarveRevert revert,
       HistoryPoint target,
       @Nullable Long ifUnchangedSince,
@@ -116,8 +113,7 @@ final class Reverter {
         .flag("skipMissing", revert.skipsMissing())
         .flag("force", revert.isForced())
         .and("ifUnchangedSince", ifUnchangedSince)
-        .and("dryRun", revert.dryRun())
-        .bytes();
+        .and("dryRun", revert.dryRun());
   }
 
   private static RevertResult reverted(JsonNode response, boolean isDryRun) {

@@ -80,7 +80,7 @@ final class ServerTransaction {
             .json(RequestJson.of(operations));
     Response response =
         operations.stream().allMatch(ServerTransaction::isRead) ? read(call) : change(call);
-    return response.read(results -> ResponseJson.results(results, response.storeId()));
+    return response.readOfStore(ResponseJson::results);
   }
 
   private static boolean isAddition(VarveOperation operation) {
@@ -164,7 +164,7 @@ final class ServerTransaction {
    */
   Response change(Call call) {
     try {
-      Response response = read(asNextStep(call).repeatedOnlyIfUndone());
+      Response response = read(asNextStep(call).as(Call.Kind.UNKEYED));
       steps++;
       return response;
     } catch (VarveException e) {

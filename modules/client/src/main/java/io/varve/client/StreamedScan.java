@@ -3,17 +3,24 @@ package io.varve.client;
 import io.varve.client.internal.http.Backoff;
 import io.varve.client.internal.http.Call;
 import io.varve.client.internal.http.Endpoint;
-import io.varve.client.internal.http.EntryStreamReader;
 import io.varve.client.internal.http.HttpTransport;
 import io.varve.client.internal.http.RequestPaths;
 import io.varve.client.internal.http.StreamedResponse;
+import io.varve.client.internal.http.TransportFailures;
+import io.varve.client.internal.json.ResponseJson;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.hc.client5.http.utils.DateUtils;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The entries of {@link VarveClient#scanAll}. If a node of a cluster fails, the scan continues on
@@ -22,9 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamedScan extends Spliterators.AbstractSpliterator<VarveEntry> {
   private static final String STORE_ID = "Varve-Store-Id";
+  private static final String CALL = "GET /v1/entries";
 
   private final HttpTransport transport;
   private final VarveScan range;
+  private final String storeId;
 
   /** The revision at which the scan resumes. */
   private final @Nullable String revision;
@@ -37,19 +46,24 @@ final class StreamedScan extends Spliterators.AbstractSpliterator<VarveEntry> {
 
   private volatile StreamedResponse response;
   private volatile boolean isClosed;
-  private EntryStreamReader reader;
+  private Iterator<String> lines;
+
+  /** The number of entries in the current response so far. */
+  private long entries;
+
   private @Nullable VarveKey lastKey;
   private boolean isResumed;
   private boolean isDone;
 
   private StreamedScan(HttpTransport transport, VarveScan range) {
     super(Long.MAX_VALUE, ORDERED | NONNULL);
-    StreamedResponse first = transport.open(call(range, null));
+    StreamedResponse first = open(transport, range, null);
     this.transport = transport;
     this.range = range;
     this.date = first.header("Date").orElse(null);
     this.response = first;
-    this.reader = new EntryStreamReader(first);
+    this.lines = linesOf(first);
+    this.storeId = first.header(STORE_ID).orElse("");
     this.revision = first.header("Varve-Revision").orElse(null);
     this.isOfCluster = first.header(Endpoint.NODE_HEADER).isPresent();
   }
@@ -60,9 +74,17 @@ final class StreamedScan extends Spliterators.AbstractSpliterator<VarveEntry> {
     return StreamSupport.stream(scan, false).onClose(scan::close);
   }
 
-  private static Call call(VarveScan range, @Nullable String point) {
-    return Call.read("/v1/entries" + RequestPaths.scan(range, point))
-        .header("Accept", "application/x-ndjson");
+  private static StreamedResponse open(
+      HttpTransport transport, VarveScan range, @Nullable String point) {
+    Call call = Call.read("/v1/entries" + RequestPaths.scan(range, point));
+    return transport.open(
+        call.header("Accept", "application/x-ndjson"), transport.requestTimeout());
+  }
+
+  private static Iterator<String> linesOf(StreamedResponse body) {
+    return new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))
+        .lines()
+        .iterator();
   }
 
   @Override
@@ -81,9 +103,9 @@ final class StreamedScan extends Spliterators.AbstractSpliterator<VarveEntry> {
     Backoff backoff = null;
     while (true) {
       try {
-        VarveEntry entry = reader.next();
+        VarveEntry entry = read();
         while (isResumed && entry != null && isSurplus(entry)) {
-          entry = reader.next();
+          entry = read();
         }
         return entry;
       } catch (VarveException e) {
@@ -99,6 +121,40 @@ final class StreamedScan extends Spliterators.AbstractSpliterator<VarveEntry> {
   }
 
   /**
+   * Returns the next entry of the response, or null at its end mark. Only that mark shows that the
+   * response is complete, because a proxy may end it normally even though the server has failed.
+   */
+  private @Nullable VarveEntry read() {
+    if (!lines.hasNext()) {
+      throw cutOff();
+    }
+    try {
+      JsonNode line = ResponseJson.parse(lines.next());
+      VarveProblem problem = ResponseJson.problemInLine(line);
+      if (problem != null) {
+        throw new VarveException(problem, FailureKind.of(problem), null);
+      }
+      if (!ResponseJson.isTrue(line, "done")) {
+        VarveEntry entry = ResponseJson.entry(line, storeId);
+        entries++;
+        return entry;
+      }
+      TransportFailures.requireCount(CALL, ResponseJson.number(line, "entries"), entries);
+    } catch (JacksonException | IllegalArgumentException e) {
+      throw lines.hasNext() ? TransportFailures.unexpected(response.status(), CALL) : cutOff();
+    }
+    if (lines.hasNext()) { // also reads to the end, so that the connection can be used again
+      throw TransportFailures.unexpected(response.status(), CALL);
+    }
+    return null;
+  }
+
+  private VarveException cutOff() {
+    String why = "it ends after " + entries + " entries, without its end mark. Read again.";
+    return TransportFailures.incomplete(CALL, why, null);
+  }
+
+  /**
    * Returns whether an entry of a resumed scan must be left out. Besides the last key, a read at a
    * revision has the entries that had expired when the scan began, but were not yet removed.
    */
@@ -110,15 +166,16 @@ final class StreamedScan extends Spliterators.AbstractSpliterator<VarveEntry> {
 
   private void resume(VarveException failure) {
     response.close();
-    transport.streamEnded(response.node(), failure);
-    StreamedResponse next = transport.open(call(rest(), "revision=" + revision));
+    transport.noteFailure(response.node(), failure);
+    StreamedResponse next = open(transport, rest(), "revision=" + revision);
     boolean isSameStore = next.header(STORE_ID).equals(response.header(STORE_ID));
     response = next;
     if (isClosed || !isSameStore) {
       close();
       throw failure;
     }
-    reader = new EntryStreamReader(next);
+    lines = linesOf(next);
+    entries = 0;
     isResumed = true;
   }
 

@@ -1,6 +1,5 @@
 package io.varve.client;
 
-import io.varve.client.internal.http.Call;
 import io.varve.client.internal.http.HttpTransport;
 import io.varve.client.internal.json.ResponseJson;
 import java.time.Duration;
@@ -21,7 +20,7 @@ final class TimeoutLimitCache {
     if (last == null || nowNanos - last.readNanos() > KEEP.toNanos()) {
       Duration timeout =
           transport
-              .send(Call.read("/v1/limits"))
+              .get("/v1/limits")
               .read(limits -> Duration.parse(ResponseJson.text(limits, "transactionMaxTimeout")));
       last = new Known(timeout, nowNanos);
       known = last;

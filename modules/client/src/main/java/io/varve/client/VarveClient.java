@@ -24,7 +24,6 @@ import io.varve.client.internal.http.ClientSettings;
 import io.varve.client.internal.http.HttpTransport;
 import io.varve.client.internal.http.RequestPaths;
 import io.varve.client.internal.http.Response;
-import io.varve.client.internal.json.JsonBinding;
 import io.varve.client.internal.json.RequestJson;
 import io.varve.client.internal.json.ResponseJson;
 import io.varve.client.internal.lease.CoordinationCalls;
@@ -43,8 +42,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -88,7 +87,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   private VarveClient(ClientContext context) {
     this.context = context;
     this.transport = context.transport();
-    this.newest = new HttpEntryReader(context, transport::send, BASE, null);
+    this.newest = reader(null);
   }
 
   /**
@@ -163,19 +162,21 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /** Returns a reader that sees the store as it was at {@code revision}. */
   public EntryReader at(long revision) {
-    return new HttpEntryReader(context, transport::send, BASE, "revision=" + revision);
+    return reader("revision=" + revision);
   }
 
   /** Returns a reader that sees the store as it was at {@code time}. */
   public EntryReader at(Instant time) {
-    return new HttpEntryReader(context, transport::send, BASE, "at=" + time);
+    return reader("at=" + time);
   }
 
   /** Returns a reader of a past state. Each read looks a tag up anew, for the keys of that read. */
   public EntryReader at(HistoryPoint point) {
-    return point instanceof HistoryPoint.AtTime time
-        ? at(time.time())
-        : new HttpEntryReader(context, transport::send, BASE, "revision=" + point);
+    return reader((point instanceof HistoryPoint.AtTime ? "at=" : "revision=") + point);
+  }
+
+  private HttpEntryReader reader(@Nullable String point) {
+    return new HttpEntryReader(context, transport::send, BASE, point);
   }
 
   /**
@@ -219,7 +220,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
             .addKey("key", key)
             .add("limit", limit)
             .add("before", before);
-    return transport.send(Call.read(BASE + "/history" + query)).read(HttpEntryReader::history);
+    return transport.get(BASE + "/history" + query).read(HttpEntryReader::history);
   }
 
   /**
@@ -268,9 +269,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    *     the server no longer has information about the commit
    */
   public CommitInfo commit(long revision) {
-    return transport
-        .send(Call.read(BASE + "/revisions/" + revision))
-        .read(JsonBinding.to(CommitInfo.class));
+    return transport.get(BASE + "/revisions/" + revision).as(CommitInfo.class);
   }
 
   /**
@@ -295,8 +294,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   }
 
   private HttpEntryReader between(HistoryPoint from, @Nullable HistoryPoint to) {
-    return new HttpEntryReader(
-        context, transport::send, BASE, "from=" + from + (to == null ? "" : "&to=" + to));
+    return reader("from=" + from + (to == null ? "" : "&to=" + to));
   }
 
   /**
@@ -321,7 +319,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    */
   public long prunedTo(VarveScan range) {
     return transport
-        .send(Call.read(BASE + "/log" + RequestPaths.scan(range, "before=0")))
+        .get(BASE + "/log" + RequestPaths.scan(range, "before=0"))
         .read(page -> page.path("prunedToRevision").asLong(0));
   }
 
@@ -342,9 +340,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
       VarveScan range, @Nullable HistoryPoint from, @Nullable HistoryPoint to, int buckets) {
     RequestPaths.Query query =
         RequestPaths.scan(range, null).add("from", from).add("to", to).add("buckets", buckets);
-    return transport
-        .send(Call.read(BASE + "/timeline" + query))
-        .read(JsonBinding.to(VarveTimeline.class));
+    return transport.get(BASE + "/timeline" + query).as(VarveTimeline.class);
   }
 
   /**
@@ -403,7 +399,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /** Writes a value to a key, and replaces any existing value and expiry. */
   public PutResult put(VarveKey key, VarveValue value) {
-    return putResult(transport.send(putCall(key, value)));
+    return transport.send(putCall(key, value)).readOfStore(ResponseJson::put);
   }
 
   /**
@@ -446,7 +442,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /** Writes a value to a key, but only if the key does not exist. */
   public ConditionalResult<PutResult> putIfAbsent(VarveKey key, VarveValue value) {
-    return conditionally(putCall(key, value).header("If-None-Match", "*"), VarveClient::putResult);
+    return conditionally(putCall(key, value).header("If-None-Match", "*"), ResponseJson::put);
   }
 
   /**
@@ -462,7 +458,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * see {@link VarveEntry#etag}.
    */
   public ConditionalResult<PutResult> replace(VarveKey key, String etag, VarveValue value) {
-    return conditionally(putCall(key, value).header("If-Match", etag), VarveClient::putResult);
+    return conditionally(putCall(key, value).header("If-Match", etag), ResponseJson::put);
   }
 
   /** Deletes a key. If the key does not exist, this method has no effect. */
@@ -472,7 +468,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
 
   /** Deletes a key. If the key does not exist, this method has no effect. */
   public DeleteResult delete(VarveKey key) {
-    return deleteResult(transport.send(deleteCall(key)));
+    return transport.send(deleteCall(key)).read(ResponseJson::deleted);
   }
 
   /**
@@ -488,7 +484,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * {@link VarveEntry#etag}.
    */
   public ConditionalResult<DeleteResult> deleteIf(VarveKey key, String etag) {
-    return conditionally(deleteCall(key).header("If-Match", etag), VarveClient::deleteResult);
+    return conditionally(
+        deleteCall(key).header("If-Match", etag), (json, storeId) -> ResponseJson.deleted(json));
   }
 
   /**
@@ -496,9 +493,8 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * transaction, the server retries it automatically.
    */
   public ConditionalTransaction.Result run(ConditionalTransaction transaction) {
-    Response response =
-        transport.send(write("POST", BASE + "/txn").json(RequestJson.of(transaction)));
-    return response.read(result -> ResponseJson.oneShot(result, response.storeId()));
+    Call call = write("POST", BASE + "/txn").json(RequestJson.of(transaction));
+    return transport.send(call).readOfStore(ResponseJson::oneShot);
   }
 
   /**
@@ -517,8 +513,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
         idempotencyKey == null
             ? Call.write("POST", BASE + "/txn")
             : transport.withFenceKey(Call.write("POST", BASE + "/txn", idempotencyKey));
-    Response response = transport.send(call.json(body));
-    return response.read(JsonNode::toString);
+    return transport.send(call.json(body)).read(JsonNode::toString);
   }
 
   /**
@@ -530,10 +525,9 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    *     is empty, or if the scan is reversed
    */
   public List<VarveEntry> pop(VarveScan range) {
-    Response response =
-        transport.send(
-            write("POST", BASE + "/pop").json(RequestJson.of(VarveOperation.pop(range))));
-    return response.read(popped -> ResponseJson.popped(popped, response.storeId())).entries();
+    Call call =
+        write("POST", BASE + "/pop").json(RequestJson.range(VarveOperation.pop(range).range()));
+    return transport.send(call).readOfStore(ResponseJson::entries);
   }
 
   /**
@@ -559,7 +553,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
   public BatchResult batch(List<? extends VarveOperation.Write> writes) {
     return transport
         .send(write("POST", BASE + "/batch").json(RequestJson.of(writes)))
-        .read(JsonBinding.to(BatchResult.class));
+        .as(BatchResult.class);
   }
 
   /**
@@ -754,18 +748,11 @@ public final class VarveClient implements EntryReader, AutoCloseable {
     return write("DELETE", RequestPaths.key(BASE, key));
   }
 
-  private static PutResult putResult(Response response) {
-    return response.read(put -> ResponseJson.put(put, response.storeId()));
-  }
-
-  private static DeleteResult deleteResult(Response response) {
-    return response.read(ResponseJson::deleted);
-  }
-
-  private <T> ConditionalResult<T> conditionally(Call call, Function<Response, T> result) {
+  private <T> ConditionalResult<T> conditionally(
+      Call call, BiFunction<JsonNode, String, T> result) {
     Response response = transport.send(call.expecting(VarveProblem.PRECONDITION_FAILED));
     return response.isSuccess()
-        ? new ConditionalResult.Applied<>(result.apply(response))
+        ? new ConditionalResult.Applied<>(response.readOfStore(result))
         : new ConditionalResult.Refused<>(
             response.header("ETag").map(EntityTag::strong).orElse(null));
   }
@@ -847,7 +834,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
      * for each caller, because the server binds the id of a client to one caller.
      */
     public Builder token(Supplier<String> source) {
-      token = BearerToken.from(source);
+      token = new BearerToken(source);
       return this;
     }
 

@@ -4,6 +4,7 @@ import io.varve.client.internal.Internal;
 import io.varve.client.internal.http.Call;
 import io.varve.client.internal.http.RequestPaths;
 import io.varve.client.internal.http.Response;
+import io.varve.client.internal.http.TransportFailures;
 import io.varve.client.internal.json.JsonBinding;
 import io.varve.client.internal.json.RequestJson;
 import io.varve.client.internal.json.ResponseJson;
@@ -348,8 +349,7 @@ public final class VarveTransaction implements TransactionView, AutoCloseable {
   @Internal
   @SuppressWarnings("InvalidBlockTag")
   public static VarveException leaseLost(TransactionView transaction, String code, String detail) {
-    var lost =
-        new VarveException(VarveProblem.of(0, code, detail, false), FailureKind.REFUSED, null);
+    VarveException lost = TransportFailures.refused(code, detail, null);
     if (transaction instanceof VarveTransaction own) {
       own.lostLease = lost;
     }
@@ -515,7 +515,7 @@ public final class VarveTransaction implements TransactionView, AutoCloseable {
       return new Status(id(), State.COMMITTED, committed.revision());
     }
     try {
-      return context.transport().send(Call.read(begun().path())).read(JsonBinding.to(Status.class));
+      return context.transport().get(begun().path()).as(Status.class);
     } catch (VarveException e) {
       // After a restart of the server, only repeating the commit can reveal the outcome.
       throw commitInDoubt == null ? e : new UnknownOutcomeException(commitInDoubt.name(), e);

@@ -214,7 +214,7 @@ final class TokenTest {
   @Test
   void settings_doNotPrintTheToken() {
     for (BearerToken token :
-        new BearerToken[] {BearerToken.of("secret"), BearerToken.from(() -> "secret")}) {
+        new BearerToken[] {BearerToken.of("secret"), new BearerToken(() -> "secret")}) {
       ClientSettings settings =
           new ClientSettings(
               List.of("http://localhost"),

@@ -2,12 +2,13 @@ package io.varve.client.internal.http;
 
 import io.varve.client.VarveValue;
 import io.varve.client.internal.Utf8;
+import java.net.InetAddress;
 import java.time.Duration;
 
 /** Sends calls as they are, without retries and without the numbering of a client. */
 final class RawCalls implements AutoCloseable {
-  private final ConnectionPool pool = new ConnectionPool(Duration.ofSeconds(30), null);
-  private final HttpSender sender = new HttpSender(pool);
+  private final ConnectionPool pool =
+      new ConnectionPool(Duration.ofSeconds(30), null, InetAddress::getAllByName);
   private final String node;
   private final Headers credentials;
 
@@ -25,7 +26,7 @@ final class RawCalls implements AutoCloseable {
   }
 
   Response send(Call call) {
-    return sender.send(attempt(call), ConnectionPool.deadline(Duration.ofMinutes(1)));
+    return pool.send(attempt(call), Watchdog.deadline(Duration.ofMinutes(1)));
   }
 
   private Attempt attempt(Call call) {

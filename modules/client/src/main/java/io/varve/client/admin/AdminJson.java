@@ -58,7 +58,7 @@ final class AdminJson {
         ResponseJson.text(json, "name"),
         ResponseJson.list(json.required("members"), JsonNode::stringValue),
         rights(json),
-        ResponseJson.expiresAt(json),
+        ResponseJson.timeOrNull(json, "expiresAt"),
         json.toString());
   }
 

@@ -1,5 +1,6 @@
 package io.varve.client.admin;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.client.FailureKind;
 import io.varve.client.UnknownOutcomeException;
 import io.varve.client.VarveException;
@@ -7,7 +8,6 @@ import io.varve.client.internal.http.Call;
 import io.varve.client.internal.http.HttpTransport;
 import io.varve.client.internal.http.Response;
 import io.varve.client.internal.http.StreamedResponse;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -25,9 +25,8 @@ final class ArchiveTransfer {
   /** Writes the backup to {@code target}, and returns the number of bytes written. */
   static long download(HttpTransport transport, OutputStream target, TransferListener listener)
       throws IOException {
-    StreamedResponse response = transport.open(DOWNLOAD, Call.NO_TIMEOUT);
-    try (InputStream archive = new ReportingStream(response, response.contentLength(), listener)) {
-      return archive.transferTo(target);
+    try (StreamedResponse archive = transport.open(DOWNLOAD, Call.NO_TIMEOUT)) {
+      return copy(archive, target, archive.contentLength(), listener);
     }
   }
 
@@ -43,8 +42,10 @@ final class ArchiveTransfer {
             .header("Content-Type", "application/x-tar")
             .header("If-Match", '"' + replacedStoreId + '"');
     long bytes = Files.size(file);
-    try (InputStream archive = new ReportingStream(Files.newInputStream(file), bytes, listener)) {
-      Response response = transport.upload(call, bytes, out -> copy(archive, out), Call.NO_TIMEOUT);
+    try (InputStream archive = Files.newInputStream(file)) {
+      Response response =
+          transport.upload(
+              call, bytes, out -> copy(archive, out, bytes, listener), Call.NO_TIMEOUT);
       if (!response.isSuccess()) {
         throw response.toException();
       }
@@ -58,11 +59,19 @@ final class ArchiveTransfer {
     }
   }
 
-  private static void copy(InputStream archive, OutputStream out) throws IOException {
+  /** Returns the number of bytes copied. */
+  @CanIgnoreReturnValue
+  private static long copy(
+      InputStream archive, OutputStream out, long totalBytes, TransferListener listener)
+      throws IOException {
     byte[] block = new byte[BLOCK_BYTES];
+    long bytes = 0;
     for (int count = read(archive, block); count >= 0; count = read(archive, block)) {
+      bytes += count;
+      listener.transferred(bytes, totalBytes);
       out.write(block, 0, count);
     }
+    return bytes;
   }
 
   /**
@@ -74,32 +83,6 @@ final class ArchiveTransfer {
       return archive.read(block, 0, block.length);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  /**
-   * Reports to a listener how many bytes have been read. Only reads into arrays are counted,
-   * because downloads and uploads use no other kind of read.
-   */
-  private static final class ReportingStream extends FilterInputStream {
-    private final long totalBytes;
-    private final TransferListener listener;
-    private long bytes;
-
-    ReportingStream(InputStream source, long totalBytes, TransferListener listener) {
-      super(source);
-      this.totalBytes = totalBytes;
-      this.listener = listener;
-    }
-
-    @Override
-    public int read(byte[] target, int offset, int length) throws IOException {
-      int read = super.read(target, offset, length);
-      if (read > 0) {
-        bytes += read;
-        listener.transferred(bytes, totalBytes);
-      }
-      return read;
     }
   }
 }

@@ -13,7 +13,6 @@ import io.varve.client.internal.http.RequestPaths;
 import io.varve.client.internal.http.Response;
 import io.varve.client.internal.json.JsonBinding;
 import io.varve.client.internal.json.JsonBody;
-import io.varve.client.internal.json.RequestJson;
 import io.varve.client.internal.json.ResponseJson;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -52,7 +51,7 @@ public final class VarveAdmin {
   private static final String HOLDS = "/v1/admin/holds";
   private static final String MIRRORS = "/v1/admin/mirrors";
   private static final String MEMBERS = "/v1/admin/cluster/members";
-  private static final Call LIMITS = Call.read("/v1/limits");
+  private static final String LIMITS = "/v1/limits";
 
   private final HttpTransport transport;
 
@@ -86,14 +85,14 @@ public final class VarveAdmin {
 
   /** Returns the status of the node and its store. */
   public NodeStatus status() {
-    return transport.send(Call.read("/v1/status")).read(AdminJson.STATUS);
+    return transport.get("/v1/status").read(AdminJson.STATUS);
   }
 
   /**
    * Returns the limits that the node enforces on requests. This call requires no particular role.
    */
   public NodeLimits limits() {
-    return transport.send(LIMITS).read(JsonBinding.to(NodeLimits.class));
+    return transport.get(LIMITS).as(NodeLimits.class);
   }
 
   /**
@@ -101,12 +100,12 @@ public final class VarveAdmin {
    * particular role.
    */
   public CallerInfo caller() {
-    return transport.send(Call.read("/v1/caller")).read(AdminJson::caller);
+    return transport.get("/v1/caller").read(AdminJson::caller);
   }
 
   /** Returns the grants and tokens that are in effect on the node. */
   public AccessInfo access() {
-    return transport.send(Call.read("/v1/admin/access")).read(AdminJson::access);
+    return transport.get("/v1/admin/access").read(AdminJson::access);
   }
 
   /**
@@ -114,7 +113,7 @@ public final class VarveAdmin {
    * restored. This call requires no particular role.
    */
   public String storeId() {
-    return transport.send(LIMITS).storeId();
+    return transport.get(LIMITS).storeId();
   }
 
   /**
@@ -136,16 +135,14 @@ public final class VarveAdmin {
   public UsageReport usage(@Nullable VarveKey prefix, int limit) {
     RequestPaths.Query query =
         RequestPaths.scan(prefix == null ? VarveScan.all() : VarveScan.prefix(prefix), null);
-    return transport
-        .send(Call.read("/v1/usage" + query.add("limit", limit)))
-        .read(JsonBinding.to(UsageReport.class));
+    return transport.get("/v1/usage" + query.add("limit", limit)).as(UsageReport.class);
   }
 
   /**
    * Writes the commits that are held in memory to SST files, and waits until the files are written.
    */
   public FlushReport flush() {
-    return runJob(post("/v1/admin/flush")).read(JsonBinding.to(FlushReport.class));
+    return runJob(post("/v1/admin/flush")).as(FlushReport.class);
   }
 
   /**
@@ -159,8 +156,7 @@ public final class VarveAdmin {
             .and("keepAge", options.keepAge())
             .and("keepVersions", options.keepVersions())
             .and("dryRun", options.dryRun());
-    return runJob(post("/v1/admin/prune").json(body.bytes()))
-        .read(JsonBinding.to(PruneReport.class));
+    return runJob(post("/v1/admin/prune").json(body)).as(PruneReport.class);
   }
 
   /**
@@ -171,7 +167,7 @@ public final class VarveAdmin {
   public ErasureInfo erase(EraseOptions options) {
     JsonBody body =
         JsonBody.of(options.isPrefix() ? "prefix" : "key", options.key()).and("all", options.all());
-    return runJob(post("/v1/admin/erase").json(body.bytes())).read(AdminJson.ERASURE);
+    return runJob(post("/v1/admin/erase").json(body)).read(AdminJson.ERASURE);
   }
 
   /** Returns all pending erasures and the last 100 completed erasures, newest first. */
@@ -193,8 +189,7 @@ public final class VarveAdmin {
    * calls of this client are not affected. This call requires the role {@code admin}.
    */
   public long dropIdempotencyKeys(Duration age) {
-    return runJob(
-            post("/v1/admin/idempotency-keys/drop").json(RequestJson.member("olderThan", age)))
+    return runJob(post("/v1/admin/idempotency-keys/drop").json(JsonBody.of("olderThan", age)))
         .read(json -> ResponseJson.number(json, "dropped"));
   }
 
@@ -208,7 +203,7 @@ public final class VarveAdmin {
    * serve reads and writes meanwhile.
    */
   public CheckpointInfo createCheckpoint() {
-    return runJob(post(CHECKPOINTS)).read(JsonBinding.to(CheckpointInfo.class));
+    return runJob(post(CHECKPOINTS)).as(CheckpointInfo.class);
   }
 
   /**
@@ -217,7 +212,7 @@ public final class VarveAdmin {
    */
   public VerificationReport verifyCheckpoint(String id) {
     return runJob(post(RequestPaths.element(CHECKPOINTS, id) + "/verify"))
-        .read(JsonBinding.to(VerificationReport.class));
+        .as(VerificationReport.class);
   }
 
   /**
@@ -230,8 +225,7 @@ public final class VarveAdmin {
    */
   public RestoreReport restoreCheckpoint(String id, String replacedStoreId) {
     Call call = post(RequestPaths.element(CHECKPOINTS, id) + "/restore" + restoreQuery);
-    return runJob(call.json(RequestJson.member("storeId", replacedStoreId)))
-        .read(JsonBinding.to(RestoreReport.class));
+    return runJob(call.json(JsonBody.of("storeId", replacedStoreId))).as(RestoreReport.class);
   }
 
   /** Deletes a checkpoint. The call fails with status 404 if the checkpoint does not exist. */
@@ -273,14 +267,14 @@ public final class VarveAdmin {
   public RestoreReport restoreBackup(Path file, String replacedStoreId, TransferListener listener)
       throws IOException {
     return ArchiveTransfer.upload(transport, restoreQuery, file, replacedStoreId, listener)
-        .read(JsonBinding.to(RestoreReport.class));
+        .as(RestoreReport.class);
   }
 
   /**
    * Returns the stores and the periods that can be restored from the server's continuous backup.
    */
   public BackupInfo backups() {
-    return transport.send(Call.read(BACKUPS)).read(JsonBinding.to(BackupInfo.class));
+    return transport.get(BACKUPS).as(BackupInfo.class);
   }
 
   /**
@@ -296,10 +290,8 @@ public final class VarveAdmin {
    */
   public RestoreReport restoreTo(
       @Nullable HistoryPoint to, @Nullable String fromStoreId, String replacedStoreId) {
-    byte[] body =
-        JsonBody.of("storeId", replacedStoreId).and("from", fromStoreId).and("to", to).bytes();
-    return runJob(post(BACKUPS + "/restore" + restoreQuery).json(body))
-        .read(JsonBinding.to(RestoreReport.class));
+    JsonBody body = JsonBody.of("storeId", replacedStoreId).and("from", fromStoreId).and("to", to);
+    return runJob(post(BACKUPS + "/restore" + restoreQuery).json(body)).as(RestoreReport.class);
   }
 
   /** Returns all holds, ordered by the revisions that they protect. */
@@ -323,8 +315,8 @@ public final class VarveAdmin {
    * @param label a description that tells other operators the purpose of the hold; may be null
    */
   public HoldInfo createHold(Duration ttl, @Nullable Long revision, @Nullable String label) {
-    byte[] body = JsonBody.of("ttl", ttl).and("label", label).and("revision", revision).bytes();
-    return change(post(HOLDS).json(body)).read(JsonBinding.to(HoldInfo.class));
+    JsonBody body = JsonBody.of("ttl", ttl).and("label", label).and("revision", revision);
+    return change(post(HOLDS).json(body)).as(HoldInfo.class);
   }
 
   /**
@@ -333,7 +325,7 @@ public final class VarveAdmin {
    */
   public HoldInfo renewHold(String id, Duration ttl) {
     Call call = Call.of("PUT", RequestPaths.element(HOLDS, id), Call.Kind.SAFE);
-    return change(call.json(RequestJson.member("ttl", ttl))).read(JsonBinding.to(HoldInfo.class));
+    return change(call.json(JsonBody.of("ttl", ttl))).as(HoldInfo.class);
   }
 
   /**
@@ -380,14 +372,14 @@ public final class VarveAdmin {
 
   /** Returns the members and the leader of the cluster. This call requires no particular role. */
   public ClusterInfo cluster() {
-    return transport.send(Call.read("/v1/cluster")).read(JsonBinding.to(ClusterInfo.class));
+    return transport.get("/v1/cluster").as(ClusterInfo.class);
   }
 
   /** Adds a running node to the cluster, and waits until that node has a copy of the store. */
   public void addMember(ClusterInfo.Member member) {
     JsonBody body =
         JsonBody.of("id", member.id()).and("address", member.address()).and("http", member.http());
-    runJob(post(MEMBERS).json(body.bytes()));
+    runJob(post(MEMBERS).json(body));
   }
 
   /** Removes a node from the cluster. The files of the removed node are not deleted. */
@@ -401,7 +393,7 @@ public final class VarveAdmin {
    * @param id the id of the new leader; null lets the cluster choose the new leader
    */
   public void transferLeadership(@Nullable String id) {
-    change(post("/v1/admin/cluster/transfer").json(RequestJson.member("to", id)));
+    change(post("/v1/admin/cluster/transfer").json(JsonBody.of("to", id)));
   }
 
   /**
@@ -414,9 +406,7 @@ public final class VarveAdmin {
   }
 
   private <T> List<T> list(String target, String member, Function<JsonNode, T> element) {
-    return transport
-        .send(Call.read(target))
-        .read(json -> ResponseJson.list(json.required(member), element));
+    return transport.get(target).read(json -> ResponseJson.list(json.required(member), element));
   }
 
   private Response change(Call call) {

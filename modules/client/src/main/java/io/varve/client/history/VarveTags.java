@@ -62,30 +62,28 @@ public final class VarveTags {
       body.and(state instanceof HistoryPoint.AtTag ? "tag" : "at", state);
     }
     return transport
-        .send(Call.of("POST", Call.TAGS, Call.Kind.UNKEYED).json(body.bytes()))
-        .read(JsonBinding.to(TagInfo.class));
+        .send(Call.of("POST", Call.TAGS, Call.Kind.UNKEYED).json(body))
+        .as(TagInfo.class);
   }
 
   /** Returns the tag that a read of the range finds. Fails with {@code TAG_NOT_FOUND}. */
   public TagInfo get(String name) {
     return transport
-        .send(Call.read(target(name)))
+        .get(target(name))
         .read(found -> JsonBinding.to(TagInfo.class).apply(found.required("tags").required(0)));
   }
 
   /** Returns the tags that have a readable key of the range, the newest state first. */
   public List<TagInfo> list() {
     return transport
-        .send(Call.read(Call.TAGS + RequestPaths.scan(range, null)))
+        .get(Call.TAGS + RequestPaths.scan(range, null))
         .read(found -> ResponseJson.list(found.required("tags"), JsonBinding.to(TagInfo.class)));
   }
 
   /** Deletes a tag of exactly this prefix, and returns it. Fails with {@code TAG_NOT_FOUND}. */
   public TagInfo delete(String name) {
     beforeChange();
-    return transport
-        .send(Call.of("DELETE", target(name), Call.Kind.UNKEYED))
-        .read(JsonBinding.to(TagInfo.class));
+    return transport.send(Call.of("DELETE", target(name), Call.Kind.UNKEYED)).as(TagInfo.class);
   }
 
   private String target(String name) {

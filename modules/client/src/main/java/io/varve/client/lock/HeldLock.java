@@ -10,7 +10,6 @@ import io.varve.client.VarveProblem;
 import io.varve.client.VarveTransaction;
 import io.varve.client.internal.http.Call;
 import io.varve.client.internal.json.JsonBody;
-import io.varve.client.internal.json.ResponseJson;
 import io.varve.client.internal.lease.CoordinationCalls;
 import io.varve.client.internal.lease.Lease;
 import io.varve.client.internal.lease.LeaseWait;
@@ -33,23 +32,14 @@ public final class HeldLock implements AutoCloseable {
   private final String name;
   private final long token;
   private final Lease lease;
-
   private final CoordinationCalls calls;
-
   private final AtomicBoolean isReleased = new AtomicBoolean();
 
   HeldLock(CoordinationCalls calls, String name, Duration duration, LeaseWait.Grant grant) {
     this.calls = calls;
     this.name = name;
     this.token = grant.json().longValue();
-    JsonBody renewal = identity();
-    this.lease =
-        Lease.start(
-            calls,
-            name,
-            duration,
-            grant.startNanos(),
-            timeout -> calls.attempt(RENEW, renewal, timeout).isPresent());
+    this.lease = new Lease(calls, name, duration, grant.startNanos(), RENEW, identity());
   }
 
   private JsonBody identity() {
@@ -124,14 +114,7 @@ public final class HeldLock implements AutoCloseable {
       return false;
     }
     boolean wasHeld = lease.end();
-    return calls.cleanUp(
-            lease.duration(),
-            timeout ->
-                calls
-                    .attempt("/v1/locks/release", identity(), timeout)
-                    .filter(json -> ResponseJson.isTrue(json, "released"))
-                    .isPresent())
-        && wasHeld;
+    return calls.cleanUp(lease.duration(), "/v1/locks/release", this::identity) && wasHeld;
   }
 
   /**
@@ -146,10 +129,10 @@ public final class HeldLock implements AutoCloseable {
    *     expires at the end of its lease, or after the delay that an earlier call has set
    */
   public boolean expireAfter(Duration delay) {
-    boolean unused = lease.end();
+    lease.end();
     Call renewal =
         Call.of("POST", RENEW, Call.Kind.SAFE)
-            .json(identity().and("lease", delay).bytes())
+            .json(identity().and("lease", delay))
             .expecting(VarveProblem.LOCK_LOST);
     return calls.transport().send(renewal).isSuccess();
   }
@@ -159,17 +142,15 @@ public final class HeldLock implements AutoCloseable {
    * works in an interrupted thread, and retries in the background as {@link #release} does.
    */
   public void releaseAfter(Duration delay) {
-    boolean unused = lease.end();
+    lease.end();
     long startNanos = calls.nanoTime();
-    unused =
-        calls.cleanUp(
-            lease.duration(),
-            timeout -> {
-              long leftMs = Math.max(1, delay.minusNanos(calls.nanoTime() - startNanos).toMillis());
-              return calls
-                  .attempt(RENEW, identity().and("lease", Duration.ofMillis(leftMs)), timeout)
-                  .isPresent();
-            });
+    calls.cleanUp(
+        lease.duration(),
+        RENEW,
+        () -> {
+          long leftMs = Math.max(1, delay.minusNanos(calls.nanoTime() - startNanos).toMillis());
+          return identity().and("lease", Duration.ofMillis(leftMs));
+        });
   }
 
   /** Releases the lock; see {@link #release}. */

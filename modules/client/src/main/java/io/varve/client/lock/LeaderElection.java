@@ -40,16 +40,12 @@ public final class LeaderElection implements AutoCloseable {
     void lead(HeldLock leadership) throws Exception;
   }
 
-  private LeaderElection(VarveLock lock, HttpTransport transport, Task task) {
+  /** Starts to compete for the lock. */
+  LeaderElection(VarveLock lock, HttpTransport transport, Task task) {
     this.lock = lock;
     this.transport = transport;
     this.task = task;
-  }
-
-  static LeaderElection start(VarveLock lock, HttpTransport transport, Task task) {
-    LeaderElection election = new LeaderElection(lock, transport, task);
-    election.thread.start();
-    return election;
+    thread.start();
   }
 
   /**

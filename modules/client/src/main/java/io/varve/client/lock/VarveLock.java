@@ -181,7 +181,7 @@ public final class VarveLock {
    * @throws VarveException if the server refuses the request, or cannot be reached
    */
   public boolean revoke(long token) {
-    byte[] body = JsonBody.of("lock", name).and("token", token).bytes();
+    JsonBody body = JsonBody.of("lock", name).and("token", token);
     return calls
         .transport()
         .send(Call.of("POST", "/v1/locks/release", Call.Kind.SAFE).json(body))
@@ -194,7 +194,7 @@ public final class VarveLock {
    * current leader, call {@link #holder}.
    */
   public LeaderElection elect(LeaderElection.Task task) {
-    return LeaderElection.start(this, calls.transport(), task);
+    return new LeaderElection(this, calls.transport(), task);
   }
 
   private Optional<HeldLock> await(long timeoutNanos) throws InterruptedException {

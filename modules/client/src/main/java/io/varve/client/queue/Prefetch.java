@@ -105,8 +105,6 @@ final class Prefetch {
         JsonBody.of("queue", queue)
             .and("undelivered", true)
             .and("receipt", job.json().required("receipt"));
-    boolean unused =
-        calls.cleanUp(
-            lease, timeout -> calls.attempt("/v1/queues/release", body, timeout).isPresent());
+    calls.cleanUp(lease, "/v1/queues/release", () -> body);
   }
 }

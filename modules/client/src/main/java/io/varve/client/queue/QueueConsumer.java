@@ -22,20 +22,19 @@ import java.util.concurrent.TimeUnit;
 public final class QueueConsumer implements AutoCloseable {
 
   private final CoordinationCalls calls;
-  private final VarveQueue queue;
+  private final String queue;
   private final Duration lease;
   private final RedeliveryPolicy policy;
   private final Set<LeaseWait> waits = ConcurrentHashMap.newKeySet();
   private final Prefetch prefetch;
   private volatile boolean isClosed;
 
-  QueueConsumer(
-      CoordinationCalls calls, VarveQueue queue, Duration lease, RedeliveryPolicy policy) {
+  QueueConsumer(CoordinationCalls calls, String queue, Duration lease, RedeliveryPolicy policy) {
     this.calls = calls;
     this.queue = queue;
     this.lease = lease;
     this.policy = policy;
-    this.prefetch = new Prefetch(calls, queue.name(), lease);
+    this.prefetch = new Prefetch(calls, queue, lease);
   }
 
   /**
@@ -62,11 +61,11 @@ public final class QueueConsumer implements AutoCloseable {
     }
     LeaseWait.Grant ahead = prefetch.poll();
     return (ahead == null ? claim(timeout) : Optional.of(ahead))
-        .map(job -> new QueueJob(calls, queue.name(), policy, lease, job));
+        .map(job -> new QueueJob(calls, queue, policy, lease, job));
   }
 
   private Optional<LeaseWait.Grant> claim(Duration timeout) throws InterruptedException {
-    var wait = new LeaseWait(calls, LeaseWait.Kind.JOB, queue.name(), lease);
+    var wait = new LeaseWait(calls, LeaseWait.Kind.JOB, queue, lease);
     waits.add(wait);
     try {
       requireOpen();
@@ -93,8 +92,7 @@ public final class QueueConsumer implements AutoCloseable {
   }
 
   private IllegalStateException closed() {
-    return new IllegalStateException(
-        "The consumer of " + queue.name() + " or its client is closed.");
+    return new IllegalStateException("The consumer of " + queue + " or its client is closed.");
   }
 
   /**

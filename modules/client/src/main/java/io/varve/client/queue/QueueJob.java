@@ -1,5 +1,6 @@
 package io.varve.client.queue;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.client.OperationResults;
 import io.varve.client.TransactionView;
 import io.varve.client.UnknownOutcomeException;
@@ -81,14 +82,9 @@ public final class QueueJob implements AutoCloseable {
     this.job = JobInfo.of(grant.json());
     this.deliveries = grant.json().required("deliveries").longValue();
     this.receipt = grant.json().required("receipt").stringValue();
-    JsonBody renewal = identity();
+    String name = "job " + job.id() + " of " + queue;
     this.lease =
-        Lease.start(
-            calls,
-            "job " + job.id() + " of " + queue,
-            duration,
-            grant.startNanos(),
-            timeout -> calls.attempt("/v1/queues/renew", renewal, timeout).isPresent());
+        new Lease(calls, name, duration, grant.startNanos(), "/v1/queues/renew", identity());
   }
 
   private JsonBody identity() {
@@ -165,7 +161,7 @@ public final class QueueJob implements AutoCloseable {
       hasMetOutage = isFaultOfVarve(e);
       throw e;
     } finally {
-      boolean unused = lease.end();
+      lease.end();
     }
   }
 
@@ -189,7 +185,7 @@ public final class QueueJob implements AutoCloseable {
       own.afterCommit(
           () -> {
             isSettled.set(true);
-            boolean unusedState = lease.end();
+            lease.end();
           });
     }
   }
@@ -282,10 +278,8 @@ public final class QueueJob implements AutoCloseable {
    * again after {@code delay}.
    */
   public void release(Duration delay) {
-    boolean unused =
-        settle(
-            "/v1/queues/release",
-            identity().and("delay", delay.isNegative() ? Duration.ZERO : delay));
+    settle(
+        "/v1/queues/release", identity().and("delay", delay.isNegative() ? Duration.ZERO : delay));
   }
 
   /**
@@ -306,12 +300,12 @@ public final class QueueJob implements AutoCloseable {
   }
 
   /** Ends the delivery with this call. Returns false if the delivery had certainly ended before. */
+  @CanIgnoreReturnValue
   private boolean settle(String path, JsonBody body) {
     if (isSettled.getAndSet(true)) {
       return false;
     }
-    boolean unused = lease.end();
-    return calls.cleanUp(
-        lease.duration(), timeout -> calls.attempt(path, body, timeout).isPresent());
+    lease.end();
+    return calls.cleanUp(lease.duration(), path, () -> body);
   }
 }

@@ -128,7 +128,7 @@ public final class VarveQueue {
    *     is open, a consumer waits through outages
    */
   public QueueConsumer consumer(Duration lease, RedeliveryPolicy policy) {
-    var consumer = new QueueConsumer(calls, this, Lease.checked(lease), policy);
+    var consumer = new QueueConsumer(calls, name, Lease.checked(lease), policy);
     QueueStatus unused = status(); // otherwise a wrong address would look like an empty queue
     return consumer;
   }
@@ -158,7 +158,7 @@ public final class VarveQueue {
 
   private boolean change(String path, String id) {
     calls.beforeWrite().run();
-    Call call = Call.write("POST", path).json(JsonBody.of("queue", name).and("id", id).bytes());
+    Call call = Call.write("POST", path).json(JsonBody.of("queue", name).and("id", id));
     return calls.transport().send(call).read(json -> ResponseJson.isTrue(json, "done"));
   }
 
@@ -203,7 +203,7 @@ public final class VarveQueue {
   /** Returns the number of changed jobs, which the response has in its member {@code count}. */
   private long changeMany(String path, JsonBody body, String count) {
     calls.beforeWrite().run();
-    Call call = Call.of("POST", path, Call.Kind.UNKEYED).json(body.bytes());
+    Call call = Call.of("POST", path, Call.Kind.UNKEYED).json(body);
     return calls
         .transport()
         .sendUnkeyed(call, REQUEUE_TIMEOUT)

@@ -61,7 +61,7 @@ public final class VarveReports {
             .and("appliedRevision", report.appliedRevision())
             .and("reason", report.reason());
     report.prefixes().forEach(json.putArray("prefixes")::add);
-    transport.send(Call.of("POST", PATH, Call.Kind.ONCE).json(json.bytes()), VarveReport.INTERVAL);
+    transport.send(Call.of("POST", PATH, Call.Kind.ONCE).json(json), VarveReport.INTERVAL);
   }
 
   /**
@@ -70,12 +70,7 @@ public final class VarveReports {
    */
   public Listing list(VarveScan range) {
     return transport
-        .send(
-            Call.read(
-                PATH
-                    + RequestPaths.scan(
-                        new VarveScan(range.prefix(), range.start(), range.end(), false, null),
-                        null)))
+        .get(PATH + RequestPaths.range(range, null))
         .read(
             json ->
                 new Listing(

@@ -1,7 +1,5 @@
 package io.varve.client.watch;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.varve.client.FailureKind;
 import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
 import io.varve.client.VarveKey;
@@ -13,7 +11,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -56,7 +53,7 @@ public final class RangeCache implements AutoCloseable {
   private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
   private final Condition changed = lock.writeLock().newCondition();
 
-  @GuardedBy("lock")
+  /** Only the thread of the cache writes the entries, so only other threads lock to read them. */
   private final NavigableMap<VarveKey, VarveEntry> entries = new TreeMap<>();
 
   /** The revision of the entries. It is written after the entries, while the lock is held. */
@@ -195,10 +192,8 @@ public final class RangeCache implements AutoCloseable {
   private VarveException behind(String unmetCondition) {
     VarveException failure = events.failure();
     String reason = failure == null ? "." : ", since its watch failed: " + failure.getMessage();
-    return new VarveException(
-        VarveProblem.of(0, VarveProblem.CACHE_BEHIND, "The cache " + unmetCondition + reason, true),
-        FailureKind.RETRYABLE,
-        failure);
+    return TransportFailures.retryable(
+        VarveProblem.CACHE_BEHIND, "The cache " + unmetCondition + reason, failure);
   }
 
   /**
@@ -237,7 +232,9 @@ public final class RangeCache implements AutoCloseable {
   private NavigableMap<VarveKey, Optional<VarveEntry>> changes(WatchEvent.Commit commit) {
     NavigableMap<VarveKey, Optional<VarveEntry>> changes = new TreeMap<>();
     for (WatchEvent.DeletedRange deleted : commit.deletedRanges()) {
-      for (VarveKey key : present(deleted)) {
+      var from = deleted.start() == null ? entries : entries.tailMap(deleted.start(), true);
+      var present = deleted.end() == null ? from : from.headMap(deleted.end(), false);
+      for (VarveKey key : present.keySet()) {
         changes.put(key, Optional.empty());
       }
     }
@@ -259,45 +256,25 @@ public final class RangeCache implements AutoCloseable {
     return changes;
   }
 
-  private List<VarveKey> present(WatchEvent.DeletedRange range) {
-    lock.readLock().lock();
-    try {
-      NavigableMap<VarveKey, VarveEntry> from =
-          range.start() == null ? entries : entries.tailMap(range.start(), true);
-      return List.copyOf((range.end() == null ? from : from.headMap(range.end(), false)).keySet());
-    } finally {
-      lock.readLock().unlock();
-    }
-  }
-
   /** Returns the changes that turn the cached entries into the given snapshot. */
   private NavigableMap<VarveKey, Optional<VarveEntry>> differences(
       NavigableMap<VarveKey, Optional<VarveEntry>> snapshot) {
-    lock.readLock().lock();
-    try {
-      for (Map.Entry<VarveKey, VarveEntry> present : entries.entrySet()) {
-        Optional<VarveEntry> entry = Optional.of(present.getValue());
-        if (!snapshot.remove(present.getKey(), entry)) {
-          snapshot.putIfAbsent(present.getKey(), Optional.empty());
-        }
-      }
-      return snapshot;
-    } finally {
-      lock.readLock().unlock();
-    }
+    entries.forEach(
+        (key, present) -> {
+          if (!snapshot.remove(key, Optional.of(present))) {
+            snapshot.putIfAbsent(key, Optional.empty());
+          }
+        });
+    return snapshot;
   }
 
   private void apply(long reached, NavigableMap<VarveKey, Optional<VarveEntry>> changes) {
     Iterator<Listener> listening;
     lock.writeLock().lock();
     try {
-      for (Map.Entry<VarveKey, Optional<VarveEntry>> change : changes.entrySet()) {
-        if (change.getValue().isPresent()) {
-          entries.put(change.getKey(), change.getValue().get());
-        } else {
-          entries.remove(change.getKey());
-        }
-      }
+      changes.forEach(
+          (key, entry) ->
+              entry.ifPresentOrElse(next -> entries.put(key, next), () -> entries.remove(key)));
       if (!changes.isEmpty()) {
         copy = null;
       }

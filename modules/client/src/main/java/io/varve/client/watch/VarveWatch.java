@@ -175,21 +175,15 @@ public final class VarveWatch {
    * @throws IllegalStateException if {@link #snapshot()} is combined with {@code values(false)}
    */
   public WatchStream open() {
-    WatchStream stream = unconnected();
+    var stream = new WatchStream(transport, request(false));
     stream.connect();
     return stream;
   }
 
-  /** Returns a stream that connects when it is first read. */
-  WatchStream unconnected() {
-    return new WatchStream(transport, request(false));
-  }
-
   /**
    * Creates a publisher that delivers the commits to reactive subscribers. Each subscriber gets its
-   * own connection and its own daemon thread, which is a virtual thread on Java 21 and later.
-   * Unless a start position is set, a subscriber receives the commits that follow its {@code
-   * onSubscribe} call.
+   * own connection and its own daemon thread. Unless a start position is set, a subscriber receives
+   * the commits that follow its {@code onSubscribe} call.
    *
    * <p>The client reads from the connection only as many commits as the subscriber has requested. A
    * slow subscriber therefore falls behind, but the client buffers no commits for that subscriber.

@@ -1,16 +1,27 @@
 package io.varve.client.watch;
 
+import static io.varve.client.internal.json.ResponseJson.isTrue;
+import static io.varve.client.internal.json.ResponseJson.key;
+import static io.varve.client.internal.json.ResponseJson.keyOrNull;
+import static io.varve.client.internal.json.ResponseJson.list;
+import static io.varve.client.internal.json.ResponseJson.number;
+import static io.varve.client.internal.json.ResponseJson.optional;
+import static io.varve.client.internal.json.ResponseJson.text;
+import static io.varve.client.internal.json.ResponseJson.textOrNull;
+import static io.varve.client.internal.json.ResponseJson.timeOrNull;
+import static io.varve.client.internal.json.ResponseJson.valueOrNull;
+
 import io.varve.client.FailureKind;
 import io.varve.client.VarveException;
 import io.varve.client.VarveProblem;
 import io.varve.client.internal.http.Call;
-import io.varve.client.internal.http.EntryStreamReader;
 import io.varve.client.internal.http.HttpTransport;
 import io.varve.client.internal.http.Response;
 import io.varve.client.internal.http.StreamedResponse;
 import io.varve.client.internal.http.TransportFailures;
 import io.varve.client.internal.json.ResponseJson;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -29,10 +40,7 @@ final class WatchConnection implements AutoCloseable {
   private static final long MAX_CHANGES = Runtime.getRuntime().maxMemory() / 3 / 128;
 
   private final String name;
-  private final String node;
   private final String storeId;
-  private final String startPosition;
-  private final List<String> origins;
   private final StreamedResponse body;
   private final WatchParameters request;
   private @Nullable MappingIterator<JsonNode> lines;
@@ -47,31 +55,19 @@ final class WatchConnection implements AutoCloseable {
 
   private long changedBytes;
 
-  private WatchConnection(
-      Call call, StreamedResponse response, boolean hasSnapshot, WatchParameters request) {
-
-    this.name = call.name();
-    this.node = response.node();
-    this.storeId = response.header("Varve-Store-Id").orElse("");
-    this.startPosition = storeId + '-' + response.header("Varve-Durable-Revision").orElse("0");
-    this.origins =
-        response.header("Varve-Origins").map(ids -> List.of(ids.split(", "))).orElse(List.of());
-    this.body = response;
-    this.isBeforeSnapshot = hasSnapshot;
-    this.request = request;
-  }
-
   /** Requests the events after {@code position}, without retries. */
-  static WatchConnection open(
-      HttpTransport transport, WatchParameters request, @Nullable String position) {
+  WatchConnection(HttpTransport transport, WatchParameters request, @Nullable String position) {
     Call call = request.call(position);
-    StreamedResponse stream = transport.openEndless(call, request.silence());
-    return new WatchConnection(call, stream, request.asksForSnapshot(position), request);
+    this.name = call.name();
+    this.body = transport.openEndless(call, request.silence());
+    this.storeId = body.header("Varve-Store-Id").orElse("");
+    this.isBeforeSnapshot = request.asksForSnapshot(position);
+    this.request = request;
   }
 
   /** The base URI of the node that sends the events. */
   String node() {
-    return node;
+    return body.node();
   }
 
   /**
@@ -79,7 +75,7 @@ final class WatchConnection implements AutoCloseable {
    * position can resume from this position without missing a commit.
    */
   String startPosition() {
-    return startPosition;
+    return storeId + '-' + body.header("Varve-Durable-Revision").orElse("0");
   }
 
   /**
@@ -87,7 +83,7 @@ final class WatchConnection implements AutoCloseable {
    * unless the watch feeds a mirror.
    */
   List<String> origins() {
-    return origins;
+    return body.header("Varve-Origins").map(ids -> List.of(ids.split(", "))).orElse(List.of());
   }
 
   /** Waits for the next event. */
@@ -124,42 +120,58 @@ final class WatchConnection implements AutoCloseable {
       throw new VarveException(problem, FailureKind.of(problem), null);
     }
     if (line.has("goaway")) {
-      throw ended(
-          ResponseJson.text(line, "goaway"),
-          Duration.ofMillis(ResponseJson.number(line, "retryMs")));
+      throw ended(text(line, "goaway"), Duration.ofMillis(number(line, "retryMs")));
     }
     if (line.has("changes")) {
       return commit(line);
     }
     if (line.has("progress")) {
-      return new WatchEvent.Progress(storeId, ResponseJson.number(line, "progress"));
+      return new WatchEvent.Progress(storeId, number(line, "progress"));
     }
     if (line.has("entry")) {
       snapshotEntries++;
       return new WatchEvent.SnapshotEntry(ResponseJson.entry(line.required("entry"), storeId));
     }
     if (line.has("snapshotEnd")) {
-      EntryStreamReader.requireCount(name, ResponseJson.number(line, "entries"), snapshotEntries);
-      return new WatchEvent.SnapshotEnd(storeId, ResponseJson.number(line, "snapshotEnd"));
+      TransportFailures.requireCount(name, number(line, "entries"), snapshotEntries);
+      return new WatchEvent.SnapshotEnd(storeId, number(line, "snapshotEnd"));
     }
     return null;
   }
 
   private WatchEvent.@Nullable Commit commit(JsonNode line) {
-    List<WatchEvent.Change> part = WatchJson.changes(line);
+    List<WatchEvent.Change> part = list(line.required("changes"), WatchConnection::change);
     changes.addAll(part);
-    renewals.addAll(WatchJson.renewals(line));
-    deletedRanges.addAll(WatchJson.deletedRanges(line));
-    boolean isLast = !line.has("part") || ResponseJson.isTrue(line, "last");
+    for (JsonNode renewal : line.path("renewals")) {
+      Instant expiresAt = timeOrNull(renewal, "expiresAt");
+      renewals.add(new WatchEvent.Renewal(key(renewal), expiresAt, previous(renewal)));
+    }
+    for (JsonNode range : line.path("deletedRanges")) {
+      deletedRanges.add(
+          new WatchEvent.DeletedRange(keyOrNull(range, "start"), keyOrNull(range, "end")));
+    }
+    boolean isLast = !line.has("part") || isTrue(line, "last");
     Consumer<WatchEvent.Commit> consumer = request.parts();
     if (line.has("part") && consumer == null) {
       changedBytes += part.stream().mapToLong(WatchEvent.Change::bytes).sum();
-      requireFits(ResponseJson.number(line, "revision"));
+      requireFits(number(line, "revision"));
       if (!isLast) {
         return null;
       }
     }
-    WatchEvent.Commit commit = WatchJson.commit(line, deletedRanges, changes, renewals, storeId);
+    WatchEvent.Commit commit =
+        new WatchEvent.Commit(
+            storeId,
+            number(line, "revision"),
+            Instant.parse(text(line, "time")),
+            textOrNull(line, "transactionId"),
+            textOrNull(line, "label"),
+            textOrNull(line, "author"),
+            textOrNull(line, "message"),
+            list(line.path("origins"), JsonNode::asString),
+            deletedRanges,
+            changes,
+            renewals);
     deletedRanges.clear();
     changes.clear();
     renewals.clear();
@@ -168,6 +180,21 @@ final class WatchConnection implements AutoCloseable {
       consumer.accept(commit);
     }
     return isLast ? commit : null;
+  }
+
+  private static WatchEvent.Change change(JsonNode change) {
+    return new WatchEvent.Change(
+        key(change), isTrue(change, "deleted"), valueOrNull(change), previous(change));
+  }
+
+  private static WatchEvent.@Nullable Previous previous(JsonNode change) {
+    JsonNode previous = optional(change, "previous");
+    if (previous == null) {
+      return null;
+    }
+    return isTrue(previous, "pruned")
+        ? new WatchEvent.Previous(0, null)
+        : new WatchEvent.Previous(number(previous, "revision"), valueOrNull(previous));
   }
 
   private void requireFits(long revision) {
@@ -187,17 +214,10 @@ final class WatchConnection implements AutoCloseable {
 
   private static VarveException tooLarge(long revision, String limit, String toRaise) {
     String detail =
-        "The commit of revision "
-            + revision
-            + " has more than "
-            + limit
-            + " in the watched range. Raise "
-            + toRaise
-            + ", watch a smaller range, or use VarveWatch.earlierPartsTo.";
-    return new VarveException(
-        VarveProblem.of(0, VarveProblem.COMMIT_TOO_LARGE, detail, false),
-        FailureKind.REFUSED,
-        null);
+        ("The commit of revision %s has more than %s in the watched range. Raise %s, watch a"
+                + " smaller range, or use VarveWatch.earlierPartsTo.")
+            .formatted(revision, limit, toRaise);
+    return TransportFailures.refused(VarveProblem.COMMIT_TOO_LARGE, detail, null);
   }
 
   @Override

@@ -126,7 +126,7 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
         current.close();
         connection = null;
         if (!isClosed) {
-          transport.streamEnded(current.node(), e);
+          transport.noteFailure(current.node(), e);
         }
         recover(e, backoff);
       }
@@ -152,7 +152,7 @@ public final class WatchStream implements Iterator<WatchEvent>, AutoCloseable {
         break;
       }
       try {
-        current = WatchConnection.open(transport, request, position);
+        current = new WatchConnection(transport, request, position);
         if (position == null && !request.snapshot()) {
           position = current.startPosition();
         }

@@ -1,10 +1,9 @@
 package io.varve.client.watch;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.client.internal.BackgroundThreads;
 import java.util.concurrent.Flow;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,17 +13,14 @@ import org.jspecify.annotations.Nullable;
 final class WatchSubscription implements Flow.Subscription {
   private final WatchStream events;
   private final Flow.Subscriber<? super WatchEvent.Commit> subscriber;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
+
+  /** Gets a permit after each change of the following fields. */
+  private final Semaphore changes = new Semaphore(0);
 
   /** Commits that were requested and not delivered yet. */
-  @GuardedBy("lock")
-  private long demand;
+  private final AtomicLong demand = new AtomicLong();
 
-  @GuardedBy("lock")
-  private @Nullable IllegalArgumentException misuse;
-
-  /** Whether the subscription is canceled. This field is written only while the lock is held. */
+  private volatile @Nullable IllegalArgumentException misuse;
   private volatile boolean isCancelled;
 
   WatchSubscription(WatchStream events, Flow.Subscriber<? super WatchEvent.Commit> subscriber) {
@@ -45,8 +41,9 @@ final class WatchSubscription implements Flow.Subscription {
         subscriber.onSubscribe(this);
       }
       while (awaitDemand() && events.hasNext()) {
-        if (events.next() instanceof WatchEvent.Commit commit) {
-          deliver(commit);
+        if (events.next() instanceof WatchEvent.Commit commit && !isCancelled) {
+          demand.decrementAndGet();
+          subscriber.onNext(commit);
         }
       }
       if (!isCancelled) {
@@ -59,59 +56,32 @@ final class WatchSubscription implements Flow.Subscription {
     }
   }
 
-  private void deliver(WatchEvent.Commit commit) {
-    lock.lock();
-    try {
-      if (isCancelled) {
-        return;
-      }
-      demand--;
-    } finally {
-      lock.unlock();
-    }
-    subscriber.onNext(commit);
-  }
-
   /** Waits until a commit is requested; false once the subscription is canceled. */
   private boolean awaitDemand() {
-    lock.lock();
-    try {
-      while (demand == 0 && !isCancelled && misuse == null) {
-        changed.awaitUninterruptibly();
-      }
-      if (misuse != null) {
-        throw misuse;
-      }
-      return !isCancelled;
-    } finally {
-      lock.unlock();
+    changes.drainPermits();
+    while (demand.get() == 0 && !isCancelled && misuse == null) {
+      changes.acquireUninterruptibly();
     }
+    if (misuse != null) {
+      throw misuse;
+    }
+    return !isCancelled;
   }
 
   @Override
   public void request(long count) {
-    lock.lock();
-    try {
-      if (count <= 0) {
-        misuse = new IllegalArgumentException("request must be positive: " + count);
-      } else {
-        demand = demand + count < 0 ? Long.MAX_VALUE : demand + count;
-      }
-      changed.signal();
-    } finally {
-      lock.unlock();
+    if (count <= 0) {
+      misuse = new IllegalArgumentException("request must be positive: " + count);
+    } else {
+      demand.updateAndGet(open -> open + count < 0 ? Long.MAX_VALUE : open + count);
     }
+    changes.release();
   }
 
   @Override
   public void cancel() {
-    lock.lock();
-    try {
-      isCancelled = true;
-      changed.signal();
-    } finally {
-      lock.unlock();
-    }
+    isCancelled = true;
+    changes.release();
     events.close();
   }
 }

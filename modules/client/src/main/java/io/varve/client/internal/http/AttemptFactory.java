@@ -1,7 +1,6 @@
 package io.varve.client.internal.http;
 
 import io.varve.client.AttemptObserver;
-import io.varve.client.FailureKind;
 import io.varve.client.VarveException;
 import io.varve.client.VarveProblem;
 import java.net.URI;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Creates the attempts at a call. It adds the token and the application's headers to each attempt,
  * and reports each attempt to the observer. Thread-safe.
  */
-final class AttemptFactory {
+record AttemptFactory(ClientSettings settings) {
   private static final Pattern NAME = Pattern.compile("[-!#$%&'*+.^_`|~0-9A-Za-z]+");
 
   /** Headers that describe the connection or the body. */
@@ -30,54 +29,37 @@ final class AttemptFactory {
   private static final Set<String> OF_A_TRACE =
       Set.of("traceparent", "tracestate", "baggage", "b3");
 
-  private final ClientSettings settings;
-
-  AttemptFactory(ClientSettings settings) {
-    this.settings = settings;
-  }
-
   /**
    * Creates an attempt. Throws {@link VarveException} if no token is available, or if the
-   * application's headers are invalid.
+   * application's headers are invalid. A failure of their supplier is retryable, because the
+   * supplier may be unavailable only temporarily.
    */
   Attempt create(Call call, String node) {
-    Headers credentials = Headers.NONE;
-    Headers trace = Headers.NONE;
-    for (Headers.Header header : additional().all()) {
-      String name = header.name().toLowerCase(Locale.ROOT);
-      if (OF_A_TRACE.contains(name) || name.startsWith("x-b3-") || name.startsWith("varve-")) {
-        trace = trace.with(header.name(), header.value());
-      } else {
-        credentials = credentials.with(header.name(), header.value());
-      }
-    }
-    BearerToken token = settings.token();
-    if (token != null) {
-      credentials = credentials.with("Authorization", token.header());
-    }
-    return new Attempt(call, node, credentials, trace.with(call.headers()));
-  }
-
-  /**
-   * Returns the application's additional headers. A failure of the header supplier is retryable,
-   * because the supplier may be unavailable only temporarily.
-   */
-  private Headers additional() {
     Map<String, String> given;
     try {
       given = settings.headers().get();
     } catch (RuntimeException e) {
       throw noHeaders("the supplier of additional headers threw an exception.", e);
     }
+    Headers credentials = Headers.NONE;
+    Headers trace = Headers.NONE;
     try {
-      Headers headers = Headers.NONE;
       for (Map.Entry<String, String> header : given.entrySet()) {
-        headers = headers.with(checked(header.getKey()), header.getValue());
+        String name = checked(header.getKey()).toLowerCase(Locale.ROOT);
+        if (OF_A_TRACE.contains(name) || name.startsWith("x-b3-") || name.startsWith("varve-")) {
+          trace = trace.with(header.getKey(), header.getValue());
+        } else {
+          credentials = credentials.with(header.getKey(), header.getValue());
+        }
       }
-      return headers;
     } catch (RuntimeException e) { // the message of e may quote a header
       throw noHeaders("an additional header has a name or a value that is not allowed.", null);
     }
+    BearerToken token = settings.token();
+    if (token != null) {
+      credentials = credentials.with("Authorization", token.header());
+    }
+    return new Attempt(call, node, credentials, trace.with(call.headers()));
   }
 
   private static String checked(String name) {
@@ -88,9 +70,7 @@ final class AttemptFactory {
   }
 
   private static VarveException noHeaders(String why, @Nullable RuntimeException cause) {
-    VarveProblem problem =
-        VarveProblem.of(0, VarveProblem.NO_HEADERS, "Nothing was sent: " + why, true);
-    return new VarveException(problem, FailureKind.RETRYABLE, cause);
+    return TransportFailures.retryable(VarveProblem.NO_HEADERS, "Nothing was sent: " + why, cause);
   }
 
   /**

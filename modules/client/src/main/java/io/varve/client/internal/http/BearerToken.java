@@ -1,6 +1,5 @@
 package io.varve.client.internal.http;
 
-import io.varve.client.FailureKind;
 import io.varve.client.VarveException;
 import io.varve.client.VarveProblem;
 import io.varve.client.internal.TextReader;
@@ -13,10 +12,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The bearer token that identifies the caller. Error messages and {@link #toString} never contain
- * the token.
- */
+/** The bearer token that identifies the caller. Error messages never contain the token. */
 public final class BearerToken {
   /** The syntax of a bearer token, from RFC 6750, section 2.1. */
   private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
@@ -26,7 +22,8 @@ public final class BearerToken {
 
   private final Supplier<String> source;
 
-  private BearerToken(Supplier<String> source) {
+  /** Asks {@code source} for a token for every request. */
+  public BearerToken(Supplier<String> source) {
     this.source = source;
   }
 
@@ -36,11 +33,6 @@ public final class BearerToken {
       throw new IllegalArgumentException("token " + RULE);
     }
     return new BearerToken(() -> token);
-  }
-
-  /** Asks {@code source} for a token for every request. */
-  public static BearerToken from(Supplier<String> source) {
-    return new BearerToken(source);
   }
 
   /**
@@ -83,17 +75,10 @@ public final class BearerToken {
     return "Bearer " + token;
   }
 
-  /** Returns a description that omits the token. */
-  @Override
-  public String toString() {
-    return "BearerToken";
-  }
-
   private static VarveException missing(String why, @Nullable RuntimeException cause) {
-    boolean isTemporary = cause instanceof UncheckedIOException;
-    VarveProblem problem =
-        VarveProblem.of(0, VarveProblem.NO_TOKEN, "Nothing was sent: " + why, isTemporary);
-    return new VarveException(
-        problem, isTemporary ? FailureKind.RETRYABLE : FailureKind.REFUSED, cause);
+    String detail = "Nothing was sent: " + why;
+    return cause instanceof UncheckedIOException
+        ? TransportFailures.retryable(VarveProblem.NO_TOKEN, detail, cause)
+        : TransportFailures.refused(VarveProblem.NO_TOKEN, detail, cause);
   }
 }

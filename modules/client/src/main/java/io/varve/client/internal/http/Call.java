@@ -1,6 +1,7 @@
 package io.varve.client.internal.http;
 
 import io.varve.client.VarveValue;
+import io.varve.client.internal.json.JsonBody;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
@@ -90,6 +91,10 @@ public record Call(
     return body(VarveValue.of(json, JSON));
   }
 
+  public Call json(JsonBody json) {
+    return json(json.bytes());
+  }
+
   public Call body(VarveValue value) {
     Call typed =
         value.declaredContentType().isPresent()
@@ -101,14 +106,8 @@ public record Call(
     return new Call(method, target, ending.headers, value, kind, expected, write);
   }
 
-  /** Returns this call without retries. */
-  public Call once() {
-    return new Call(method, target, headers, body, Kind.ONCE, expected, write);
-  }
-
-  /** Returns a copy of this call that is repeated only if the server has certainly not run it. */
-  public Call repeatedOnlyIfUndone() {
-    return new Call(method, target, headers, body, Kind.UNKEYED, expected, write);
+  public Call as(Kind other) {
+    return new Call(method, target, headers, body, other, expected, write);
   }
 
   /** Returns a copy of this call for which exactly these problem codes are ordinary outcomes. */

@@ -3,7 +3,7 @@ package io.varve.client.internal.http;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveException;
 import io.varve.client.VarveProblem;
-import io.varve.client.internal.json.RequestJson;
+import io.varve.client.internal.json.JsonBody;
 import io.varve.client.internal.json.ResponseJson;
 import java.time.Duration;
 import java.util.Collections;
@@ -61,7 +61,7 @@ final class ClientIds {
   /** Is built when it is needed, so that a program which only reads starts no JSON mapper. */
   private Call request() {
     Duration ttl = Collections.max(List.of(MIN_TTL, retries.plus(retries).plus(retries)));
-    return Call.of("POST", "/v1/clients", Call.Kind.SAFE).json(RequestJson.member("ttl", ttl));
+    return Call.of("POST", "/v1/clients", Call.Kind.SAFE).json(JsonBody.of("ttl", ttl));
   }
 
   private static Duration atMost(Duration time) {

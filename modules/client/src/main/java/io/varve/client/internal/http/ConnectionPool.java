@@ -1,16 +1,20 @@
 package io.varve.client.internal.http;
 
+import io.varve.client.VarveException;
+import io.varve.client.internal.BackgroundThreads;
+import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
+import java.io.OutputStream;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import org.apache.hc.client5.http.HttpRoute;
+import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
@@ -20,9 +24,11 @@ import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.io.SocketConfig;
+import org.apache.hc.core5.http.io.entity.EntityTemplate;
 import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 import org.apache.hc.core5.http.protocol.HttpContext;
 import org.apache.hc.core5.io.CloseMode;
+import org.apache.hc.core5.io.IOCallback;
 import org.apache.hc.core5.pool.PoolConcurrencyPolicy;
 import org.apache.hc.core5.pool.PoolReusePolicy;
 import org.apache.hc.core5.pool.PoolStats;
@@ -30,8 +36,9 @@ import org.apache.hc.core5.util.TimeValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs exchanges over the pooled connections of an Apache HttpClient. The pool opens a new
- * connection whenever no idle connection is available. Thread-safe.
+ * Sends requests over the pooled connections of an Apache HttpClient, without retries, and throws
+ * {@link VarveException} if no response arrives. The pool opens a new connection whenever no idle
+ * connection is available. Thread-safe.
  */
 final class ConnectionPool {
   /**
@@ -46,10 +53,10 @@ final class ConnectionPool {
   static final long TRUSTED_IDLE_NANOS = 1_000_000;
 
   /**
-   * The upper limit for timeouts. It is over a hundred years, but does not overflow when it is
-   * added to a time.
+   * The maximum size of one write, because the JDK copies each write into a native buffer that it
+   * then keeps for the thread.
    */
-  private static final long LONGEST_TIMEOUT_NANOS = 1L << 62;
+  private static final int WRITE_BYTES = 64 << 10;
 
   private final Map<String, Endpoint> endpoints = new ConcurrentHashMap<>();
   private final Watchdog watchdog = new Watchdog(this::tick);
@@ -59,10 +66,6 @@ final class ConnectionPool {
 
   private volatile Consumer<Collection<Exchange>> observer = running -> {};
   private volatile boolean isClosed;
-
-  ConnectionPool(Duration connectTimeout, @Nullable SSLContext tls) {
-    this(connectTimeout, tls, InetAddress::getAllByName);
-  }
 
   ConnectionPool(Duration connectTimeout, @Nullable SSLContext tls, Connector.Resolver resolver) {
     this.connector = new Connector(connectTimeout, tls, resolver, watchdog);
@@ -117,12 +120,6 @@ final class ConnectionPool {
     }
   }
 
-  /** Returns the time, by {@link System#nanoTime}, at which {@code timeout} from now has passed. */
-  static long deadline(Duration timeout) {
-    return System.nanoTime()
-        + Math.min(TimeUnit.NANOSECONDS.convert(timeout), LONGEST_TIMEOUT_NANOS);
-  }
-
   /** Passes the running exchanges to {@code newObserver} once per {@link Watchdog#TICK}. */
   void observe(Consumer<Collection<Exchange>> newObserver) {
     observer = newObserver;
@@ -148,30 +145,102 @@ final class ConnectionPool {
     return known != null ? known : endpoints.computeIfAbsent(baseUri, Endpoint::new);
   }
 
-  /**
-   * Sends the request of an exchange, and returns when its response begins. Afterward, the caller
-   * must {@link #release} or {@link #discard} the exchange, even if this method throws.
-   */
-  ClassicHttpResponse execute(Exchange exchange) throws IOException {
-    watchdog.add(exchange);
-    if (isClosed) {
-      throw new ClosedChannelException();
+  Exchange exchange(Attempt attempt, long deadlineNanos) {
+    return new Exchange(attempt, endpoint(attempt.node()), deadlineNanos);
+  }
+
+  Watchdog watchdog() {
+    return watchdog;
+  }
+
+  /** Sends an attempt, and reads all of its response by {@code deadlineNanos}. */
+  Response send(Attempt attempt, long deadlineNanos) {
+    return open(exchange(attempt, deadlineNanos)).readWhole();
+  }
+
+  /** Sends the request of an exchange in another thread, and reads all of its response. */
+  CompletableFuture<Response> sendInBackground(Exchange exchange) {
+    return CompletableFuture.supplyAsync(
+        () -> open(exchange).readWhole(), task -> BackgroundThreads.start("varve-probe", task));
+  }
+
+  /** Sends a request, and returns as soon as the response begins. The caller must close it. */
+  StreamedResponse open(Exchange exchange) {
+    HttpUriRequestBase request = exchange.request();
+    Call call = exchange.attempt().call();
+    if (call.hasBody() && request.getEntity() == null) {
+      byte[] body = call.body().bytes();
+      request.setEntity(new EntityTemplate(body.length, null, null, out -> write(body, out)));
     }
-    return client.executeOpen(
-        exchange.endpoint().host(), exchange.request(), exchange.newContext());
+    try {
+      watchdog.add(exchange);
+      if (isClosed) {
+        throw new ClosedChannelException();
+      }
+      ClassicHttpResponse response =
+          client.executeOpen(exchange.endpoint().host(), request, exchange.newContext());
+      return new StreamedResponse(exchange, response, watchdog);
+    } catch (IOException e) {
+      watchdog.discard(exchange);
+      throw TransportFailures.of(exchange, e);
+    } catch (RuntimeException e) {
+      // HttpClient's pool throws unchecked exceptions when it is closed.
+      boolean isOfConnection = !exchange.isSent() || exchange.isAborted();
+      watchdog.discard(exchange);
+      throw isOfConnection ? TransportFailures.of(exchange, e) : e;
+    } catch (Error e) {
+      watchdog.discard(exchange);
+      throw e;
+    }
+  }
+
+  private static void write(byte[] body, OutputStream out) throws IOException {
+    for (int offset = 0; offset < body.length; offset += WRITE_BYTES) {
+      out.write(body, offset, Math.min(WRITE_BYTES, body.length - offset));
+    }
   }
 
   /**
-   * Applies the deadline of an exchange and the {@link FailureDetector}, until its {@link
-   * #release}.
+   * Sends an attempt whose body is written while it is sent. {@code body} is called only if the
+   * server asks for the body, and throws a failure of its source as {@link
+   * java.io.UncheckedIOException}.
+   *
+   * @param bytes the length of the body, or -1 if it is unknown
+   * @param silence the time limit for each step of the server: asking for the body, reading a
+   *     block, and responding
    */
-  void watch(Exchange exchange) {
-    watchdog.add(exchange);
+  Response upload(Attempt attempt, long bytes, IOCallback<OutputStream> body, Duration silence) {
+    Exchange exchange = exchange(attempt, Watchdog.deadline(silence));
+    IOCallback<OutputStream> timedBody =
+        out -> {
+          watchdog.setTimeout(exchange, Call.NO_TIMEOUT);
+          body.execute(timed(out, exchange, silence));
+          watchdog.setTimeout(exchange, silence);
+        };
+    exchange.request().addHeader("Expect", "100-continue");
+    exchange.request().setEntity(new EntityTemplate(bytes, null, null, timedBody));
+    return open(exchange).readWhole();
   }
 
   /**
-   * Connects outside of the pool, through a tunnel if there is a proxy. The caller must {@link
-   * #release} the exchange.
+   * Returns a stream that applies a time limit to each write. The time that the source takes
+   * between writes is not limited.
+   */
+  private OutputStream timed(OutputStream target, Exchange exchange, Duration silence) {
+    return new FilterOutputStream(target) {
+      @Override
+      public void write(byte[] block, int offset, int length) throws IOException {
+        watchdog.setTimeout(exchange, silence);
+        out.write(block, offset, length);
+        out.flush();
+        watchdog.setTimeout(exchange, Call.NO_TIMEOUT);
+      }
+    };
+  }
+
+  /**
+   * Connects outside of the pool, through a tunnel if there is a proxy. The caller must remove the
+   * exchange from the {@link #watchdog}.
    */
   void connect(Exchange exchange, HttpConnection connection) throws IOException, HttpException {
     watchdog.add(exchange);
@@ -194,22 +263,6 @@ final class ConnectionPool {
         connector.upgrade(connection, target, context);
       }
     }
-  }
-
-  /** Replaces the deadline of an exchange, so that it is aborted after {@code timeout} from now. */
-  void setTimeout(Exchange exchange, Duration timeout) {
-    watchdog.setDeadline(exchange, deadline(timeout));
-  }
-
-  /** Ends an exchange whose response was read to its end, which has returned its connection. */
-  void release(Exchange exchange) {
-    watchdog.remove(exchange);
-  }
-
-  /** Ends an exchange, and closes its connection. Any thread may call this method. */
-  void discard(Exchange exchange) {
-    exchange.request().cancel();
-    watchdog.remove(exchange);
   }
 
   boolean isClosed() {

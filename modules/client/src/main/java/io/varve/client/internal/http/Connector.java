@@ -60,7 +60,7 @@ final class Connector implements HttpClientConnectionOperator {
       HttpContext context)
       throws IOException {
     Exchange exchange = Exchange.of(context);
-    watchdog.limitConnecting(exchange, ConnectionPool.deadline(timeout));
+    watchdog.limitConnecting(exchange, timeout);
     var connection = (HttpConnection) managed;
     Iterator<InetAddress> addresses =
         exchange.endpoint().order(List.of(resolver.resolve(host.getHostName()))).iterator();

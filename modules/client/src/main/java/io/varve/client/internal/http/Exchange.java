@@ -59,7 +59,6 @@ final class Exchange {
   Exchange(Attempt attempt, Endpoint endpoint, long deadlineNanos) {
     this.attempt = attempt;
     this.endpoint = endpoint;
-
     this.deadlineNanos = deadlineNanos;
   }
 
@@ -100,7 +99,7 @@ final class Exchange {
     connectDeadlineNanos = nanos;
   }
 
-  /** Sets the deadline. Use {@link Watchdog#setDeadline}, which also wakes the watchdog. */
+  /** Sets the deadline. Use {@link Watchdog#setTimeout}, which also wakes the watchdog. */
   void setDeadline(long nanos) {
     deadlineNanos = nanos;
   }

@@ -140,8 +140,7 @@ final class FailureDetector {
     }
     Headers credentials = suspects.get(0).attempt().credentials();
     var attempt = new Attempt(LeaderReport.REQUEST, target.baseUri(), credentials, Headers.NONE);
-    var probe =
-        new Probe(new Exchange(attempt, target, ConnectionPool.deadline(PROBE_TIMEOUT)), ticks);
+    var probe = new Probe(new Exchange(attempt, target, Watchdog.deadline(PROBE_TIMEOUT)), ticks);
     latest.put(target, probe);
     unanswered.add(probe);
     var unused =

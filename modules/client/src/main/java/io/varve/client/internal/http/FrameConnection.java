@@ -376,7 +376,7 @@ final class FrameConnection {
       usedIds.clear(frame.id());
       if (!call.isSettled) {
         call.response = frame;
-        writer.willWake(1);
+        writer.willWake();
         answered.add(call.caller);
         settle(call);
       }

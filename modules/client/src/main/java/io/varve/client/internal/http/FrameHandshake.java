@@ -55,7 +55,7 @@ final class FrameHandshake {
       http.close();
       throw e;
     } finally {
-      pool.release(exchange);
+      pool.watchdog().remove(exchange);
     }
   }
 }

@@ -2,7 +2,10 @@ package io.varve.client.internal.http;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.client.internal.BackgroundThreads;
+import io.varve.client.internal.frames.Field;
 import io.varve.client.internal.frames.Frame;
+import io.varve.client.internal.frames.KeyPaths;
+import io.varve.client.internal.frames.Opcode;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.channels.ClosedChannelException;
@@ -10,8 +13,11 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.hc.core5.http.HttpException;
 import org.jspecify.annotations.Nullable;
 
@@ -31,24 +37,28 @@ final class FrameSender {
 
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
   private static final Call HANDSHAKE = Call.of("GET", Frame.PATH, Call.Kind.PROBE);
+  private static final String BASE = "/v1";
+  private static final String IN_TRANSACTION = Call.TRANSACTIONS + '/';
+
+  /** The opcodes by their routes. */
+  private static final Map<String, List<Opcode>> OPCODES =
+      Stream.of(Opcode.values()).collect(Collectors.groupingBy(Opcode::route));
 
   private final ConnectionPool pool;
-  private final HttpSender requests;
   private final Duration connectTimeout;
   private final Map<String, Node> nodes = new ConcurrentHashMap<>();
   private final Set<FrameConnection> open = ConcurrentHashMap.newKeySet();
 
-  FrameSender(ConnectionPool pool, HttpSender requests, Duration connectTimeout) {
+  FrameSender(ConnectionPool pool, Duration connectTimeout) {
     this.pool = pool;
-    this.requests = requests;
     this.connectTimeout = connectTimeout;
   }
 
-  /** Sends an attempt, as a frame if possible. Throws as {@link HttpSender#send} does. */
+  /** Sends an attempt, as a frame if possible. Throws as {@link ConnectionPool#send} does. */
   Response send(Attempt attempt, long deadlineNanos) {
-    Frame frame = CallFrames.of(attempt);
+    Frame frame = frameOf(attempt);
     if (frame == null) {
-      return requests.send(attempt, deadlineNanos);
+      return pool.send(attempt, deadlineNanos);
     }
     Node node = nodes.get(attempt.node());
     FrameConnection connection = node == null ? null : node.connection;
@@ -56,7 +66,7 @@ final class FrameSender {
     Response response =
         connection != null && isConnected ? send(connection, attempt, frame, deadlineNanos) : null;
     if (response == null) {
-      response = requests.send(attempt, deadlineNanos);
+      response = pool.send(attempt, deadlineNanos);
       if (!isConnected
           && (response.isSuccess() || response.status() == HttpURLConnection.HTTP_NOT_FOUND)) {
         nodes.computeIfAbsent(attempt.node(), unused -> new Node()).served(attempt);
@@ -68,16 +78,63 @@ final class FrameSender {
   /** Returns null if the call has not run, and never will. */
   private @Nullable Response send(
       FrameConnection connection, Attempt attempt, Frame frame, long deadlineNanos) {
-    var exchange = new Exchange(attempt, pool.endpoint(attempt.node()), deadlineNanos);
-    pool.watch(exchange);
+    Exchange exchange = pool.exchange(attempt, deadlineNanos);
+    pool.watchdog().add(exchange);
     try {
       Frame response = connection.call(exchange, frame);
-      return response == null ? null : CallFrames.response(attempt.call(), response);
+      return response == null
+          ? null
+          : new Response(
+              attempt.call(),
+              response.code(),
+              name -> Optional.ofNullable(Field.of(name)).map(response::get),
+              response.body());
     } catch (IOException e) {
       throw TransportFailures.of(exchange, e);
     } finally {
-      pool.release(exchange);
+      pool.watchdog().remove(exchange);
     }
+  }
+
+  /** Returns the frame for an attempt, or null if the attempt needs a request of its own. */
+  private static @Nullable Frame frameOf(Attempt attempt) {
+    Call call = attempt.call();
+    int mark = call.target().indexOf('?');
+    String path = mark < 0 ? call.target() : call.target().substring(0, mark);
+    int afterId = path.startsWith(IN_TRANSACTION) ? path.indexOf('/', IN_TRANSACTION.length()) : -1;
+    String key = KeyPaths.key(path, afterId < 0 ? BASE.length() : afterId);
+    String route;
+    if (key != null) {
+      route = (afterId < 0 ? Opcode.GET : Opcode.GET_IN_TRANSACTION).route();
+    } else {
+      route = afterId < 0 ? path : IN_TRANSACTION + "{id}" + path.substring(afterId);
+    }
+    for (Opcode opcode : OPCODES.getOrDefault(route, List.of())) {
+      if (opcode.method().equals(call.method())) {
+        var frame = new Frame(0, opcode.number());
+        frame.set(Field.KEY, key);
+        frame.set(
+            Field.TRANSACTION,
+            afterId < 0 ? null : path.substring(IN_TRANSACTION.length(), afterId));
+        frame.set(Field.QUERY, mark < 0 ? null : call.target().substring(mark + 1));
+        frame.setBody(call.body().bytes());
+        return addHeaders(frame, attempt.headers()) && frame.bytes() <= Frame.MAX_CALL_BYTES
+            ? frame
+            : null;
+      }
+    }
+    return null;
+  }
+
+  private static boolean addHeaders(Frame frame, Headers headers) {
+    for (Headers.Header header : headers.all()) {
+      Field field = Field.of(header.name());
+      if (field == null || !Frame.isPrintable(header.value())) {
+        return false;
+      }
+      frame.set(field, header.value());
+    }
+    return true;
   }
 
   /** Must be called once per {@link Watchdog#TICK} while calls are running. */
@@ -128,12 +185,10 @@ final class FrameSender {
     }
 
     private void connectAndRead(Attempt handshake) {
-      var exchange =
-          new Exchange(
-              handshake, pool.endpoint(handshake.node()), ConnectionPool.deadline(connectTimeout));
       FrameConnection opened = null;
       try {
-        opened = FrameHandshake.open(pool, exchange);
+        opened =
+            FrameHandshake.open(pool, pool.exchange(handshake, Watchdog.deadline(connectTimeout)));
       } catch (IOException | HttpException e) {
         return; // the calls remain requests
       } finally {
@@ -153,7 +208,7 @@ final class FrameSender {
           opened == null
               ? Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE))
               : FIRST_PAUSE;
-      resumeNanos = ConnectionPool.deadline(pause);
+      resumeNanos = Watchdog.deadline(pause);
       FrameConnection previous = connection;
       if (opened != null) {
         connection = opened;

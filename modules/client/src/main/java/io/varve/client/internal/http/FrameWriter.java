@@ -65,9 +65,9 @@ final class FrameWriter {
     return gathered.remove(frame);
   }
 
-  /** Notes that this many callers are about to get their responses. */
-  void willWake(int callers) {
-    waking.addAndGet(callers);
+  /** Notes that a caller is about to get its response. */
+  void willWake() {
+    waking.incrementAndGet();
   }
 
   void hasWoken() throws IOException {

@@ -5,15 +5,19 @@ import io.varve.client.UnknownOutcomeException;
 import io.varve.client.VarveException;
 import io.varve.client.VarveProblem;
 import io.varve.client.internal.ClientRuntime;
+import java.io.OutputStream;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.apache.hc.core5.io.IOCallback;
 import org.jspecify.annotations.Nullable;
 
 /** Sends calls to the nodes, and retries them. Thread-safe. */
@@ -42,7 +46,6 @@ public final class HttpTransport {
   private static final int MIN_HANDSHAKES = 3;
 
   private final ConnectionPool pool;
-  private final HttpSender sender;
   private final FrameSender frames;
   private final AttemptFactory attempts;
   private final ClientIds clientIds;
@@ -56,9 +59,9 @@ public final class HttpTransport {
   private final @Nullable String message;
 
   public HttpTransport(ClientSettings settings, ClientRuntime runtime) {
-    this.pool = new ConnectionPool(settings.connectTimeout(), settings.tls());
-    this.sender = new HttpSender(pool);
-    this.frames = new FrameSender(pool, sender, settings.connectTimeout());
+    this.pool =
+        new ConnectionPool(settings.connectTimeout(), settings.tls(), InetAddress::getAllByName);
+    this.frames = new FrameSender(pool, settings.connectTimeout());
     this.attempts = new AttemptFactory(settings);
     this.clientIds = new ClientIds(settings.retry(), settings.requestTimeout(), runtime.nanoTime());
     this.fences = new WriteFences(runtime.nanoTime());
@@ -67,7 +70,7 @@ public final class HttpTransport {
     this.runtime = runtime;
     this.nodes = new NodeSelector(settings.baseUris(), runtime);
     this.message = null;
-    var detector = new FailureDetector(nodes, pool::endpoint, sender::sendInBackground);
+    var detector = new FailureDetector(nodes, pool::endpoint, pool::sendInBackground);
     pool.observe(
         running -> {
           detector.tick(running);
@@ -81,7 +84,6 @@ public final class HttpTransport {
    */
   public HttpTransport(HttpTransport base, @Nullable String message) {
     this.pool = base.pool;
-    this.sender = base.sender;
     this.frames = base.frames;
     this.attempts = base.attempts;
     this.clientIds = base.clientIds;
@@ -139,10 +141,14 @@ public final class HttpTransport {
     }
   }
 
+  public Response get(String target) {
+    return send(Call.read(target));
+  }
+
   /** Sends a request as {@link #send(Call)} does, with another timeout for each attempt. */
   public Response send(Call bare, Duration timeout) {
     Call call = bare.withMessage(message);
-    return repeat(call, attempt -> sendOnce(attempt, ConnectionPool.deadline(timeout)));
+    return repeat(call, attempt -> sendOnce(attempt, Watchdog.deadline(timeout)));
   }
 
   private Response sendOnce(Attempt attempt, long deadlineNanos) {
@@ -176,8 +182,8 @@ public final class HttpTransport {
       throw response.toException();
     }
     if (attempt.call().write() != null && response.isSuccess() && response.storeId().isEmpty()) {
-      throw TransportFailures.unexpected(
-          response.status(), attempt.call().name()); // the response is not from Varve
+      // The response is not from Varve.
+      throw TransportFailures.unexpected(response.status(), attempt.call().name());
     }
     return response;
   }
@@ -185,31 +191,27 @@ public final class HttpTransport {
   /** Takes a slot for a write. If this method fails, the write has certainly not been sent. */
   private ClientIds.Slot takeSlot(Attempt write, long deadlineNanos) {
     try {
-      return clientIds.take(call -> sendBeside(write, call, deadlineNanos), deadlineNanos);
+      return clientIds.take(
+          call -> sendOwn(call, write.node(), write.credentials(), deadlineNanos), deadlineNanos);
     } catch (VarveException e) {
       throw TransportFailures.noClientId(write.call().name(), e);
     }
   }
 
-  /** Sends a call once, to the node and with the credentials of {@code write}. */
-  private Response sendBeside(Attempt write, Call call, long deadlineNanos) {
+  /** Sends a call of the client itself once, and returns a successful response. */
+  private Response sendOwn(Call call, String node, Headers credentials, long deadlineNanos) {
     Response response =
-        sender.send(
-            new Attempt(call, write.node(), write.credentials(), call.headers()), deadlineNanos);
+        pool.send(new Attempt(call, node, credentials, call.headers()), deadlineNanos);
     if (!response.isSuccess()) {
       throw response.toException();
     }
     return response;
   }
 
-  /** Sends a request, and returns its response as a stream that the caller closes. */
-  public StreamedResponse open(Call call) {
-    return open(call, settings.requestTimeout());
-  }
-
   /**
-   * Opens a stream like {@link #open(Call)}, but waits up to {@code timeout} for the response to
-   * begin.
+   * Sends a request, and returns its response as a stream that the caller closes.
+   *
+   * @param timeout how long each attempt may wait for the response to begin
    */
   public StreamedResponse open(Call call, Duration timeout) {
     return repeat(call, attempt -> open(attempt, timeout)).allowSilence(settings.idleTimeout());
@@ -222,22 +224,17 @@ public final class HttpTransport {
    * @param silence how long the server may be silent
    */
   public StreamedResponse openEndless(Call call, Duration silence) {
-    return open(call).allowSilence(silence).endless();
+    return open(call, requestTimeout()).allowSilence(silence).endless();
   }
 
   /**
-   * Records why a stream from {@code node} has ended, so that the next stream can avoid that node.
-   */
-  public void streamEnded(String node, VarveException reason) {
-    noteFailure(node, reason);
-  }
-
-  /**
-   * Behind a single load balancer, there is no node to choose. A discovery would be the third
+   * Records why a request or a stream has failed, so that the next one can avoid its node.
+   *
+   * <p>Behind a single load balancer, there is no node to choose. A discovery would be the third
    * request of an attempt, beside its probe, so a round robin over three nodes would repeat its
    * choice.
    */
-  private void noteFailure(String node, VarveException reason) {
+  public void noteFailure(String node, VarveException reason) {
     if (nodes.candidates().size() > 1 || !pool.endpoint(node).isBalanced()) {
       nodes.failed(node, reason);
     }
@@ -247,7 +244,7 @@ public final class HttpTransport {
     StreamedResponse response =
         attempts.observe(
             attempt,
-            sent -> sender.open(sent, ConnectionPool.deadline(timeout)),
+            sent -> pool.open(pool.exchange(sent, Watchdog.deadline(timeout))),
             StreamedResponse::status);
     if (!Response.isSuccess(response.status())) {
       throw response.allowSilence(settings.idleTimeout()).readWhole().toException();
@@ -255,8 +252,8 @@ public final class HttpTransport {
     return response;
   }
 
-  /** Makes one attempt as {@link HttpSender#upload} does, and returns any response. */
-  public Response upload(Call bare, long bytes, HttpSender.BodyWriter body, Duration silence) {
+  /** Makes one attempt as {@link ConnectionPool#upload} does, and returns any response. */
+  public Response upload(Call bare, long bytes, IOCallback<OutputStream> body, Duration silence) {
     Call call = bare.withMessage(message);
     try {
       return repeat(call, attempt -> upload(attempt, bytes, body, silence));
@@ -266,15 +263,15 @@ public final class HttpTransport {
   }
 
   private Response upload(
-      Attempt attempt, long bytes, HttpSender.BodyWriter body, Duration silence) {
-    fenceBefore(attempt, ConnectionPool.deadline(silence));
+      Attempt attempt, long bytes, IOCallback<OutputStream> body, Duration silence) {
+    fenceBefore(attempt, Watchdog.deadline(silence));
     Response response =
         attempts.observe(
-            attempt, sent -> sender.upload(sent, bytes, body, silence), Response::status);
+            attempt, sent -> pool.upload(sent, bytes, body, silence), Response::status);
     if (response.status() == HttpURLConnection.HTTP_CLIENT_TIMEOUT
         || (!response.isSuccess() && FailureKind.of(response.problem()) == FailureKind.UNKNOWN)) {
-      fences.addByKey(
-          attempt); // a follower or a proxy has responded, and the leader may still write
+      // A follower or a proxy has responded, and the leader may still write.
+      fences.addByKey(attempt);
     }
     return response;
   }
@@ -285,7 +282,8 @@ public final class HttpTransport {
    */
   private Attempt attempt(Call call, String node) {
     if (isClosed()) {
-      throw TransportFailures.closed(call.name());
+      String detail = call.name() + " was not sent: the client is closed.";
+      throw TransportFailures.refused(VarveProblem.NO_RESPONSE, detail, null);
     }
     Attempt attempt = attempts.create(call, node);
     if (settings.discoversNodes()) {
@@ -297,11 +295,8 @@ public final class HttpTransport {
   /** Asks a node for its view of the cluster. Returns null if the node provides no view. */
   private @Nullable ClusterView cluster(String node, Headers credentials) {
     try {
-      Response response =
-          sender.send(
-              new Attempt(CLUSTER, node, credentials, Headers.NONE),
-              ConnectionPool.deadline(settings.connectTimeout()));
-      return response.isSuccess() ? response.read(ClusterView::of) : null;
+      long deadlineNanos = Watchdog.deadline(settings.connectTimeout());
+      return sendOwn(CLUSTER, node, credentials, deadlineNanos).read(ClusterView::of);
     } catch (VarveException | IllegalArgumentException e) {
       return null;
     }
@@ -350,6 +345,10 @@ public final class HttpTransport {
 
   public Duration requestTimeout() {
     return settings.requestTimeout();
+  }
+
+  public Duration requestTimeouts(int count) {
+    return Collections.min(List.of(requestTimeout(), Call.NO_TIMEOUT)).multipliedBy(count);
   }
 
   /** Whether the client has been closed, so that no call can succeed any more. */

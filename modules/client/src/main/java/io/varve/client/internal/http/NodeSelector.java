@@ -205,7 +205,9 @@ final class NodeSelector {
     if (isStandalone) {
       usable = alone;
     } else if (!members.isEmpty()) {
-      adopt(newest, leaderFirst(newest.leader(), members), views);
+      String leader = members.get(newest.leader());
+      Comparator<String> leaderFirst = Comparator.comparing(node -> !node.equals(leader));
+      adopt(newest, members.values().stream().sorted(leaderFirst).toList(), views);
     }
   }
 
@@ -235,15 +237,5 @@ final class NodeSelector {
         .map(address -> scheme + address)
         .filter(node -> !nodes.contains(node))
         .forEach(nodes::add);
-  }
-
-  private static List<String> leaderFirst(@Nullable String leader, Map<String, String> members) {
-    List<String> nodes = new ArrayList<>(members.values());
-    String first = leader == null ? null : members.get(leader);
-    if (first != null) {
-      nodes.remove(first);
-      nodes.add(0, first);
-    }
-    return nodes;
   }
 }

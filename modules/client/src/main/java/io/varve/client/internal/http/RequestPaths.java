@@ -59,6 +59,11 @@ public final class RequestPaths {
    * state.
    */
   public static Query scan(VarveScan scan, @Nullable String point) {
+    return range(scan, point).addFlag("reverse", scan.reverse());
+  }
+
+  /** Returns the query for the keys of a scan, without its order. */
+  public static Query range(VarveScan scan, @Nullable String point) {
     Query query = new Query().addAll(point);
     if (scan.prefix() != null || scan.start() != null || scan.end() != null) {
       query.add("encoding", "base64url");
@@ -66,8 +71,7 @@ public final class RequestPaths {
     return query
         .addKey("prefix", scan.prefix())
         .addKey("start", scan.start())
-        .addKey("end", scan.end())
-        .addFlag("reverse", scan.reverse());
+        .addKey("end", scan.end());
   }
 
   /**

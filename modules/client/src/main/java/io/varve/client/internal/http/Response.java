@@ -7,6 +7,7 @@ import io.varve.client.UnknownOutcomeException;
 import io.varve.client.VarveException;
 import io.varve.client.VarveProblem;
 import io.varve.client.VarveValue;
+import io.varve.client.internal.json.JsonBinding;
 import io.varve.client.internal.json.ResponseJson;
 import java.net.HttpURLConnection;
 import java.time.Duration;
@@ -18,30 +19,16 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** A complete response of the server. */
-public final class Response {
+/** A complete response of the server. Its body must not be changed. */
+@SuppressWarnings("ArrayRecordComponent") // responses are never compared
+public record Response(
+    Call call, int status, Function<String, Optional<String>> headers, byte[] body) {
   public static final int SUCCESS = 200;
   private static final int REDIRECT = 300;
   private static final String CONTENT_TYPE = "Content-Type";
 
-  private final Call call;
-  private final int status;
-  private final Function<String, Optional<String>> headers;
-  private final byte[] body;
-
-  Response(Call call, int status, Function<String, Optional<String>> headers, byte[] body) {
-    this.call = call;
-    this.status = status;
-    this.headers = headers;
-    this.body = body;
-  }
-
-  public int status() {
-    return status;
-  }
-
   public boolean isSuccess() {
-    return isSuccess(status());
+    return isSuccess(status);
   }
 
   public static boolean isSuccess(int status) {
@@ -65,22 +52,27 @@ public final class Response {
         .expiringAt(header(Call.EXPIRES).map(Instant::parse).orElse(null));
   }
 
-  /** The body, which must not be changed. */
-  public byte[] body() {
-    return body;
-  }
-
   /** Parses the body as JSON, and converts it with {@code reader}. */
   public <T extends @Nullable Object> T read(Function<JsonNode, T> reader) {
     try {
       return reader.apply(ResponseJson.parse(body));
     } catch (JacksonException | IllegalArgumentException e) {
       // The messages of these exceptions may quote the body.
-      VarveException unexpected = TransportFailures.unexpected(status(), call.name());
+      VarveException unexpected = TransportFailures.unexpected(status, call.name());
       throw call.kind() == Call.Kind.KEYED
           ? new UnknownOutcomeException(call.name(), unexpected)
           : unexpected;
     }
+  }
+
+  /** Reads the body with a {@code reader} that also needs the id of the store. */
+  public <T> T readOfStore(BiFunction<JsonNode, String, T> reader) {
+    return read(json -> reader.apply(json, storeId()));
+  }
+
+  /** Binds the body to a record; see {@link JsonBinding}. */
+  public <T extends Record> T as(Class<T> type) {
+    return read(JsonBinding.to(type));
   }
 
   /**
@@ -94,7 +86,7 @@ public final class Response {
       return unknownProblem();
     }
     try {
-      return ResponseJson.problem(status(), ResponseJson.parse(body));
+      return ResponseJson.problem(status, ResponseJson.parse(body));
     } catch (JacksonException | IllegalArgumentException e) {
       return unknownProblem();
     }
@@ -112,14 +104,14 @@ public final class Response {
 
   private VarveProblem unknownProblem() {
     String remedy =
-        status() == HttpURLConnection.HTTP_ENTITY_TOO_LARGE
+        status == HttpURLConnection.HTTP_ENTITY_TOO_LARGE
             ? " A proxy limits the size of requests. Raise its limit (client_max_body_size in"
                 + " nginx), or call a node directly."
             : "";
     return VarveProblem.of(
-        status(),
+        status,
         VarveProblem.UNEXPECTED_RESPONSE,
-        call.name() + " got status " + status() + "." + remedy,
+        call.name() + " got status " + status + "." + remedy,
         false);
   }
 

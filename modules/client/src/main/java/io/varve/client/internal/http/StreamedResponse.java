@@ -1,15 +1,11 @@
 package io.varve.client.internal.http;
 
-import io.varve.client.FailureKind;
 import io.varve.client.VarveException;
-import io.varve.client.VarveProblem;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.hc.core5.http.ClassicHttpResponse;
@@ -30,13 +26,11 @@ public final class StreamedResponse extends InputStream {
    */
   private static final int READ_BYTES = 64 << 10;
 
-  private final Attempt attempt;
-  private final int status;
-  private final Headers headers;
+  private final ClassicHttpResponse head;
   private final long contentLength;
   private final InputStream body;
   private final Exchange exchange;
-  private final ConnectionPool pool;
+  private final Watchdog watchdog;
   private final AtomicBoolean hasConnection = new AtomicBoolean(true);
 
   /** How long each read may wait; null while the deadline of the attempt applies. */
@@ -46,28 +40,22 @@ public final class StreamedResponse extends InputStream {
   private boolean isComplete;
 
   /** Creates a response that ends {@code exchange} when it is read to its end or closed. */
-  StreamedResponse(Exchange exchange, ClassicHttpResponse response, ConnectionPool pool)
+  StreamedResponse(Exchange exchange, ClassicHttpResponse head, Watchdog watchdog)
       throws IOException {
-    List<Headers.Header> all = new ArrayList<>();
-    for (Header header : response.getHeaders()) {
-      all.add(new Headers.Header(header.getName(), header.getValue()));
-    }
-    HttpEntity entity = response.getEntity();
-    this.attempt = exchange.attempt();
-    this.status = response.getCode();
-    this.headers = new Headers(all);
+    HttpEntity entity = head.getEntity();
+    this.head = head;
     this.contentLength = entity == null ? 0 : entity.getContentLength();
     this.body = entity == null ? InputStream.nullInputStream() : entity.getContent();
     this.exchange = exchange;
-    this.pool = pool;
-    exchange.responded(status, headers.first(Endpoint.NODE_HEADER).orElse(null));
+    this.watchdog = watchdog;
+    exchange.responded(status(), header(Endpoint.NODE_HEADER).orElse(null));
     exchange.setWaiting(false);
   }
 
   /** Replaces the deadline of the attempt: from now on, each read may wait for {@code timeout}. */
   StreamedResponse allowSilence(Duration timeout) {
     silence = timeout;
-    pool.setTimeout(exchange, Call.NO_TIMEOUT);
+    watchdog.setTimeout(exchange, Call.NO_TIMEOUT);
     return this;
   }
 
@@ -79,15 +67,15 @@ public final class StreamedResponse extends InputStream {
 
   /** The base URI of the node that responds. */
   public String node() {
-    return attempt.node();
+    return exchange.attempt().node();
   }
 
   public int status() {
-    return status;
+    return head.getCode();
   }
 
   public Optional<String> header(String name) {
-    return headers.first(name);
+    return Optional.ofNullable(head.getFirstHeader(name)).map(Header::getValue);
   }
 
   /** The length of the body, or -1 if the response does not tell. */
@@ -101,9 +89,9 @@ public final class StreamedResponse extends InputStream {
       boolean isShort = contentLength >= 0 && contentLength < READ_BYTES;
       // Ask for one more byte, so that the read reaches the end of the body.
       byte[] bytes = isShort ? readNBytes((int) contentLength + 1) : readAllBytes();
-      return new Response(attempt.call(), status, headers::first, bytes);
+      return new Response(exchange.attempt().call(), status(), this::header, bytes);
     } catch (IOException e) {
-      throw TransportFailures.of(attempt.call().name(), e);
+      throw TransportFailures.of(exchange.attempt().call().name(), e);
     } finally {
       close();
     }
@@ -141,9 +129,9 @@ public final class StreamedResponse extends InputStream {
     if (silence == null) {
       return body.read(target, offset, length);
     }
-    pool.setTimeout(exchange, silence);
+    watchdog.setTimeout(exchange, silence);
     int count = body.read(target, offset, length);
-    pool.setTimeout(exchange, Call.NO_TIMEOUT);
+    watchdog.setTimeout(exchange, Call.NO_TIMEOUT);
     return count;
   }
 
@@ -153,23 +141,18 @@ public final class StreamedResponse extends InputStream {
     }
     isComplete = true;
     if (hasConnection.getAndSet(false)) {
-      pool.release(exchange);
+      watchdog.remove(exchange);
     }
   }
 
   private VarveException failure(Exception cause) {
-    String name = attempt.call().name();
+    String name = exchange.attempt().call().name();
     if (silence == null || isEndless || !(cause instanceof SocketTimeoutException)) {
       return TransportFailures.of(name, cause);
     }
-    String detail =
-        "The response to "
-            + name
-            + " is incomplete: the server has sent nothing for "
-            + silence
-            + ". Read again; if the server is only slow, set a longer idleTimeout.";
-    return new VarveException(
-        VarveProblem.of(0, VarveProblem.NO_RESPONSE, detail, true), FailureKind.UNKNOWN, cause);
+    String remedy = "Read again; if the server is only slow, set a longer idleTimeout.";
+    return TransportFailures.incomplete(
+        name, "the server has sent nothing for " + silence + ". " + remedy, cause);
   }
 
   /**
@@ -179,7 +162,7 @@ public final class StreamedResponse extends InputStream {
   @Override
   public void close() {
     if (hasConnection.getAndSet(false)) {
-      pool.discard(exchange);
+      watchdog.discard(exchange);
     }
   }
 }

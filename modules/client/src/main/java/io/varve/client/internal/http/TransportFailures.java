@@ -19,6 +19,32 @@ import org.jspecify.annotations.Nullable;
 public final class TransportFailures {
   private TransportFailures() {}
 
+  /** Returns the exception for a call that the client refuses, and would refuse again. */
+  public static VarveException refused(String code, String detail, @Nullable Throwable cause) {
+    return new VarveException(VarveProblem.of(0, code, detail, false), FailureKind.REFUSED, cause);
+  }
+
+  /** Returns the exception for a call that has done nothing, and may succeed later. */
+  public static VarveException retryable(String code, String detail, @Nullable Throwable cause) {
+    return new VarveException(VarveProblem.of(0, code, detail, true), FailureKind.RETRYABLE, cause);
+  }
+
+  private static VarveException noResponse(String detail, @Nullable Throwable cause) {
+    return new VarveException(
+        VarveProblem.of(0, VarveProblem.NO_RESPONSE, detail, true), FailureKind.UNKNOWN, cause);
+  }
+
+  public static VarveException incomplete(String what, String why, @Nullable Throwable cause) {
+    return noResponse("The response to " + what + " is incomplete: " + why, cause);
+  }
+
+  /** Throws if the number of received entries differs from the number in the end mark. */
+  public static void requireCount(String what, long sent, long received) {
+    if (sent != received) {
+      throw incomplete(what, "it has " + received + " of " + sent + " entries. Read again.", null);
+    }
+  }
+
   /** Returns the exception for an exchange that has failed, or was aborted. */
   static VarveException of(Exchange exchange, Exception failure) {
     Throwable reason = exchange.explain(failure);
@@ -39,18 +65,18 @@ public final class TransportFailures {
     }
     boolean wasSent = !(cause instanceof ConnectException);
     if (isRefusedHandshake(wasSent ? cause : cause.getCause())) {
-      return tlsFailure(what, cause);
+      // A server reads no request before it has accepted the client's certificate.
+      String detail =
+          " was not sent: the TLS handshake failed. The certificate of the server or of the"
+              + " client is not accepted, or they share no version of TLS.";
+      return refused(VarveProblem.TLS_FAILED, what + detail, cause);
     }
-    String detail =
-        wasSent
-            ? what
-                + " got no response in time: the connection broke, or the server has stopped or is"
-                + " too slow."
-            : what + " was not sent: the server cannot be reached.";
-    return new VarveException(
-        VarveProblem.of(0, VarveProblem.NO_RESPONSE, detail, true),
-        wasSent ? FailureKind.UNKNOWN : FailureKind.RETRYABLE,
-        cause);
+    if (!wasSent) {
+      String detail = what + " was not sent: the server cannot be reached.";
+      return retryable(VarveProblem.NO_RESPONSE, detail, cause);
+    }
+    String reasons = "the connection broke, or the server has stopped or is too slow.";
+    return noResponse(what + " got no response in time: " + reasons, cause);
   }
 
   /**
@@ -126,25 +152,5 @@ public final class TransportFailures {
             false),
         FailureKind.UNKNOWN,
         null);
-  }
-
-  static VarveException closed(String what) {
-    String detail = what + " was not sent: the client is closed.";
-    return new VarveException(
-        VarveProblem.of(0, VarveProblem.NO_RESPONSE, detail, false), FailureKind.REFUSED, null);
-  }
-
-  /**
-   * Returns the exception for a refused TLS handshake. The request was not run, because a server
-   * reads no request before it has accepted the client's certificate. A retry at the same node
-   * would fail in the same way.
-   */
-  private static VarveException tlsFailure(String what, Throwable cause) {
-    String detail =
-        what
-            + " was not sent: the TLS handshake failed. The certificate of the server or of the"
-            + " client is not accepted, or they share no version of TLS.";
-    return new VarveException(
-        VarveProblem.of(0, VarveProblem.TLS_FAILED, detail, false), FailureKind.REFUSED, cause);
   }
 }

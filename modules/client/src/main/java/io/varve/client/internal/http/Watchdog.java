@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,12 @@ import org.jspecify.annotations.Nullable;
 final class Watchdog {
   /** The shortest time between two runs of the periodic work. */
   static final Duration TICK = Duration.ofMillis(200);
+
+  /**
+   * The upper limit for timeouts. It is over a hundred years, but does not overflow when it is
+   * added to a time.
+   */
+  private static final long LONGEST_TIMEOUT_NANOS = 1L << 62;
 
   private final Set<Exchange> running = ConcurrentHashMap.newKeySet();
   private final Predicate<Collection<Exchange>> periodicWork;
@@ -39,27 +46,41 @@ final class Watchdog {
     this.periodicWork = periodicWork;
   }
 
+  /** Returns the time, by {@link System#nanoTime}, at which {@code timeout} from now has passed. */
+  static long deadline(Duration timeout) {
+    return System.nanoTime()
+        + Math.min(TimeUnit.NANOSECONDS.convert(timeout), LONGEST_TIMEOUT_NANOS);
+  }
+
+  /** Applies the deadline of an exchange and the periodic work, until {@link #remove}. */
   void add(Exchange exchange) {
     running.add(exchange);
     if (thread == null) {
       start();
     }
-    wakeBy(exchange.deadlineNanos());
+    wakeFor(exchange);
   }
 
   void remove(Exchange exchange) {
     running.remove(exchange);
   }
 
-  void setDeadline(Exchange exchange, long deadlineNanos) {
-    exchange.setDeadline(deadlineNanos);
-    wakeBy(deadlineNanos);
+  /** Ends an exchange, and closes its connection. */
+  void discard(Exchange exchange) {
+    exchange.request().cancel();
+    running.remove(exchange);
+  }
+
+  /** Replaces the deadline of an exchange, so that it is aborted after {@code timeout} from now. */
+  void setTimeout(Exchange exchange, Duration timeout) {
+    exchange.setDeadline(deadline(timeout));
+    wakeFor(exchange);
   }
 
   /** Gives an exchange a second deadline, which applies until the exchange is connected. */
-  void limitConnecting(Exchange exchange, long deadlineNanos) {
-    exchange.setConnectDeadline(deadlineNanos);
-    wakeBy(deadlineNanos);
+  void limitConnecting(Exchange exchange, Duration timeout) {
+    exchange.setConnectDeadline(deadline(timeout));
+    wakeFor(exchange);
   }
 
   /** Aborts all running exchanges, and forgets them. */
@@ -72,8 +93,8 @@ final class Watchdog {
     running.remove(exchange);
   }
 
-  private void wakeBy(long deadlineNanos) {
-    if (deadlineNanos - tickNanos < 0) {
+  private void wakeFor(Exchange exchange) {
+    if (exchange.deadlineNanos() - tickNanos < 0) {
       LockSupport.unpark(thread);
     }
   }

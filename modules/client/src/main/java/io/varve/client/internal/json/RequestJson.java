@@ -11,7 +11,6 @@ import io.varve.client.internal.UnhandledCaseError;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JacksonSerializable;
 import tools.jackson.databind.JsonNode;
@@ -33,12 +32,7 @@ public final class RequestJson {
   }
 
   public static byte[] of(List<? extends VarveOperation> operations) {
-    return member("operations", array(operations, RequestJson::operation));
-  }
-
-  /** Creates the range of a pop. */
-  public static byte[] of(VarveOperation.Pop pop) {
-    return range(pop.range()).bytes();
+    return JsonBody.of("operations", array(operations, RequestJson::operation)).bytes();
   }
 
   /** Creates the body of the request that begins a transaction and runs its first operations. */
@@ -51,11 +45,6 @@ public final class RequestJson {
         .and("operations", first.isEmpty() ? null : array(first, RequestJson::operation))
         .and("revision", options.revision())
         .bytes();
-  }
-
-  /** Creates an object with one member, or with none if {@code value} is null. */
-  public static byte[] member(String name, @Nullable Object value) {
-    return JsonBody.of(name, value).bytes();
   }
 
   /** Converts each item as it is written, because a tree takes 600 bytes for each operation. */
@@ -150,7 +139,7 @@ public final class RequestJson {
     return JsonBody.of("prefix", scan.prefix()).and("start", scan.start()).and("end", scan.end());
   }
 
-  private static JsonBody range(VarveScan scan) {
+  public static JsonBody range(VarveScan scan) {
     return keys(scan).and("limit", scan.pageSize()).flag("reverse", scan.reverse());
   }
 

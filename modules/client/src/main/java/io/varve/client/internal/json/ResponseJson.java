@@ -43,7 +43,6 @@ public final class ResponseJson {
                   .build())
           .build();
 
-  private static final String BASE64 = "base64";
   private static final String REVISION = "revision";
   private static final String DURABLE_REVISION = "durableRevision";
 
@@ -100,7 +99,7 @@ public final class ResponseJson {
 
   private static byte[] bytes(JsonNode node) {
     return node.isObject()
-        ? Base64.getDecoder().decode(text(node, BASE64))
+        ? Base64.getDecoder().decode(text(node, "base64"))
         : Utf8.encode(node.stringValue());
   }
 
@@ -129,11 +128,7 @@ public final class ResponseJson {
 
   public static VarveValue value(JsonNode object) {
     return VarveValue.of(bytes(object.required("value")), textOrNull(object, "contentType"))
-        .expiringAt(expiresAt(object));
-  }
-
-  public static @Nullable Instant expiresAt(JsonNode object) {
-    return timeOrNull(object, "expiresAt");
+        .expiringAt(timeOrNull(object, "expiresAt"));
   }
 
   public static @Nullable Instant timeOrNull(JsonNode object, String name) {
@@ -183,22 +178,15 @@ public final class ResponseJson {
       case "touch" -> new OperationResult.Touched(isTrue(content, "touched"));
       case "enqueue" -> new OperationResult.Enqueued(content.required("id").stringValue());
       case "increment", "acknowledge", "fence" -> new OperationResult.Written();
-      case "pop" -> popped(content, storeId);
-      case "deleteRange" -> deletedRange(content);
+      case "pop" -> new OperationResult.Popped(entries(content, storeId), isTrue(content, "more"));
+      case "deleteRange" ->
+          new OperationResult.RangeDeleted(number(content, "keys"), isTrue(content, "more"));
       default -> throw new IllegalArgumentException("an unknown operation");
     };
   }
 
-  private static List<VarveEntry> entries(JsonNode content, String storeId) {
+  public static List<VarveEntry> entries(JsonNode content, String storeId) {
     return list(content.required("entries"), entry -> entry(entry, storeId));
-  }
-
-  public static OperationResult.Popped popped(JsonNode content, String storeId) {
-    return new OperationResult.Popped(entries(content, storeId), isTrue(content, "more"));
-  }
-
-  private static OperationResult.RangeDeleted deletedRange(JsonNode content) {
-    return new OperationResult.RangeDeleted(number(content, "keys"), isTrue(content, "more"));
   }
 
   public static @Nullable VarveValue valueOrNull(JsonNode object) {

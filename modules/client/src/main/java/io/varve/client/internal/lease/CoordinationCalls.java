@@ -1,5 +1,6 @@
 package io.varve.client.internal.lease;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.varve.client.ConditionalTransaction;
 import io.varve.client.OperationResults;
 import io.varve.client.VarveException;
@@ -22,9 +23,9 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -61,24 +62,18 @@ public record CoordinationCalls(
   /** Runs operations in one transaction, which the server runs once however often it is sent. */
   public OperationResults run(List<VarveOperation> operations) {
     beforeWrite.run();
-    Response response =
-        transport.send(
-            Call.write("POST", "/v1/txn")
-                .json(
-                    RequestJson.of(
-                        new ConditionalTransaction(List.of(), operations, List.of(), null))));
-    return response.read(result -> ResponseJson.oneShot(result, response.storeId())).results();
+    var transaction = new ConditionalTransaction(List.of(), operations, List.of(), null);
+    Call call = Call.write("POST", "/v1/txn").json(RequestJson.of(transaction));
+    return transport.send(call).readOfStore(ResponseJson::oneShot).results();
   }
 
-  /** Makes one attempt at a call on a lease. Returns an empty result if the lease has ended. */
-  public Optional<JsonNode> attempt(String path, JsonBody body, Duration timeout) {
+  /** Makes one attempt at a call on a lease. Returns false if the lease had ended. */
+  boolean attempt(String path, JsonBody body, Duration timeout) {
+    Call call = Call.of("POST", path, Call.Kind.ONCE).json(body);
     Response response =
-        transport.send(
-            Call.of("POST", path, Call.Kind.ONCE)
-                .json(body.bytes())
-                .expecting(VarveProblem.JOB_LOST, VarveProblem.LOCK_LOST),
-            timeout);
-    return response.isSuccess() ? Optional.of(response.read(json -> json)) : Optional.empty();
+        transport.send(call.expecting(VarveProblem.JOB_LOST, VarveProblem.LOCK_LOST), timeout);
+    // A release reports an ended lease in its response, and the other calls as a problem.
+    return response.isSuccess() && response.read(json -> json.path("released").asBoolean(true));
   }
 
   /**
@@ -90,7 +85,7 @@ public record CoordinationCalls(
     List<T> items = new ArrayList<>();
     String first = path + query.add("limit", Math.min(limit, MAX_PAGE_ITEMS));
     for (String target = first; target != null && items.size() < limit; ) {
-      Response page = transport.send(Call.read(target));
+      Response page = transport.get(target);
       target =
           page.read(
                   json -> {
@@ -118,16 +113,10 @@ public record CoordinationCalls(
   }
 
   public List<String> firstQueuesIn(VarveScan range) {
-    RequestPaths.Query query =
-        new RequestPaths.Query()
-            .add("encoding", "base64url")
-            .addKey("prefix", range.prefix())
-            .addKey("start", range.start())
-            .addKey("end", range.end())
-            .add("limit", NAMED_QUEUES);
+    RequestPaths.Query query = RequestPaths.range(range, null).add("limit", NAMED_QUEUES);
     try {
       return transport
-          .send(Call.read("/v1/queues" + query).once())
+          .send(Call.of("GET", "/v1/queues" + query, Call.Kind.ONCE))
           .read(json -> json.required("queues").findValuesAsString("name"));
     } catch (VarveException e) {
       return List.of();
@@ -167,13 +156,15 @@ public record CoordinationCalls(
    * thread is interrupted, and is repeated there if an interrupt breaks it. After any other
    * failure, the client retries in the background until the lease would have expired.
    *
-   * @param release makes one attempt with the given timeout; must be idempotent
+   * @param body returns the body for each attempt; the call must be idempotent
    * @return the result of the first attempt, or true if the first attempt failed
    */
-  public boolean cleanUp(Duration lease, Predicate<Duration> release) {
+  @CanIgnoreReturnValue
+  public boolean cleanUp(Duration lease, String path, Supplier<JsonBody> body) {
+    BooleanSupplier release = () -> attempt(path, body.get(), CLEANUP_TIMEOUT);
     boolean wasInterrupted = Thread.interrupted();
     try {
-      return release.test(CLEANUP_TIMEOUT);
+      return release.getAsBoolean();
     } catch (VarveException e) {
       wasInterrupted |= Thread.interrupted();
       if (TransportFailures.isOfInterrupt(e)) {
@@ -189,16 +180,16 @@ public record CoordinationCalls(
     }
   }
 
-  private void attemptAgain(Duration lease, Predicate<Duration> release, long startNanos) {
+  private void attemptAgain(Duration lease, BooleanSupplier release, long startNanos) {
     try {
-      boolean unused = release.test(CLEANUP_TIMEOUT);
+      boolean unused = release.getAsBoolean();
     } catch (VarveException e) {
       retry(lease, release, e, startNanos);
     }
   }
 
   private void retry(
-      Duration lease, Predicate<Duration> release, VarveException failure, long startNanos) {
+      Duration lease, BooleanSupplier release, VarveException failure, long startNanos) {
     if (failure.isTransient()
         && !transport.isClosed()
         && nanoTime() - startNanos < lease.toNanos()) {

@@ -1,13 +1,14 @@
 package io.varve.client.internal.lease;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.client.VarveException;
 import io.varve.client.internal.BackgroundThreads;
+import io.varve.client.internal.json.JsonBody;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The lease on a lock or a job, which is renewed in the background until it ends. Thread-safe. */
@@ -30,7 +31,8 @@ public final class Lease {
   private final CoordinationCalls calls;
   private final String name;
   private final Duration duration;
-  private final Predicate<Duration> renewal;
+  private final String renewalPath;
+  private final JsonBody identity;
 
   /** Completes when the lease is over. The result is true if the lease was lost. */
   private final CompletableFuture<Boolean> lost = new CompletableFuture<>();
@@ -48,35 +50,22 @@ public final class Lease {
   private volatile @Nullable VarveException lastFailure;
   private volatile boolean isEnding;
 
-  private Lease(
+  /** Starts to renew a lease, with requests that have {@code identity} as their body. */
+  public Lease(
       CoordinationCalls calls,
       String name,
       Duration duration,
       long startNanos,
-      Predicate<Duration> renewal) {
+      String renewalPath,
+      JsonBody identity) {
     this.calls = calls;
     this.name = name;
     this.duration = duration;
     this.renewedNanos = startNanos;
-    this.renewal = renewal;
-  }
-
-  /**
-   * Starts to renew a lease.
-   *
-   * @param renewal makes one attempt with the given timeout, and returns false if the lease has
-   *     ended
-   */
-  public static Lease start(
-      CoordinationCalls calls,
-      String name,
-      Duration duration,
-      long startNanos,
-      Predicate<Duration> renewal) {
-    Lease lease = new Lease(calls, name, duration, startNanos, renewal);
-    calls.transport().onClose(lease.lost, lease::lose);
-    lease.renewed(startNanos);
-    return lease;
+    this.renewalPath = renewalPath;
+    this.identity = identity;
+    calls.transport().onClose(lost, this::lose);
+    renewed(startNanos);
   }
 
   /**
@@ -99,6 +88,7 @@ public final class Lease {
   }
 
   /** Stops renewing, and returns whether the lease was still held. Sends no request. */
+  @CanIgnoreReturnValue
   public synchronized boolean end() {
     boolean wasHeld = isHeld();
     if (finish()) {
@@ -173,10 +163,11 @@ public final class Lease {
     long sentNanos = calls.nanoTime();
     long timeoutNanos = Math.min(leftNanos(), duration.toNanos() / RENEWALS_PER_LEASE);
     try {
-      if (timeoutNanos > 0 && renewal.test(Duration.ofNanos(timeoutNanos))) {
+      if (timeoutNanos > 0
+          && calls.attempt(renewalPath, identity, Duration.ofNanos(timeoutNanos))) {
         renewed(sentNanos);
       } else if (isEnding) {
-        boolean unused = end();
+        end();
       } else {
         lose();
       }

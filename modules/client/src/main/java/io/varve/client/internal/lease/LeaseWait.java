@@ -4,6 +4,7 @@ import io.varve.client.FailureKind;
 import io.varve.client.UnauthenticatedException;
 import io.varve.client.VarveException;
 import io.varve.client.internal.http.Call;
+import io.varve.client.internal.http.Response;
 import io.varve.client.internal.json.JsonBody;
 import java.time.Duration;
 import java.util.Optional;
@@ -131,35 +132,28 @@ public final class LeaseWait {
     mayRemain |= kind == Kind.LOCK && !wait.isZero();
     Call call =
         Call.of("POST", kind.path(kind.verb), retries ? Call.Kind.SAFE : Call.Kind.ONCE)
-            .json(body.and("maxWait", wait).bytes());
+            .json(body.and("maxWait", wait));
     Duration timeout = calls.transport().requestTimeout();
     if (kind == Kind.LOCK && timeout.compareTo(POLL) > 0) {
       timeout = POLL; // a job may be large, but a token is not
     }
     long sentNanos = calls.nanoTime();
-    return calls
-        .transport()
-        .send(call, wait.plus(timeout))
-        .read(
-            json ->
-                json.at(kind.grantPointer)
-                    .asOptional()
-                    .filter(granted -> granted.isNumber() || !granted.isEmpty())
-                    .map(
-                        granted ->
-                            new Grant(
-                                granted,
-                                sentNanos
-                                    + TimeUnit.MILLISECONDS.toNanos(
-                                        json.required("waitedMs").longValue()))))
-        .orElse(null);
+    Response response = calls.transport().send(call, wait.plus(timeout));
+    return response.<@Nullable Grant>read(json -> grantIn(json, sentNanos));
+  }
+
+  private @Nullable Grant grantIn(JsonNode response, long sentNanos) {
+    JsonNode granted = response.at(kind.grantPointer);
+    if (!granted.isNumber() && granted.isEmpty()) {
+      return null;
+    }
+    long waitedMs = response.required("waitedMs").longValue();
+    return new Grant(granted, sentNanos + TimeUnit.MILLISECONDS.toNanos(waitedMs));
   }
 
   /** Ends the wait on the server, and gives back what it has got. Never throws. */
   public void withdraw() {
     isWithdrawn = true;
-    boolean unused =
-        calls.cleanUp(
-            lease, timeout -> calls.attempt(kind.path("release"), identity, timeout).isPresent());
+    calls.cleanUp(lease, kind.path("release"), () -> identity);
   }
 }

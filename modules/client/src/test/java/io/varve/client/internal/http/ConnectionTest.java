@@ -15,6 +15,7 @@ import io.varve.client.VarveEntry;
 import io.varve.client.VarveException;
 import io.varve.client.VarveScan;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -30,6 +31,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import org.apache.hc.core5.io.IOCallback;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -233,7 +235,6 @@ final class ConnectionTest {
     private final List<InetAddress> addresses = new CopyOnWriteArrayList<>(List.of(listening));
     private final ConnectionPool pool =
         new ConnectionPool(NEVER, null, _ -> addresses.toArray(InetAddress[]::new));
-    private final HttpSender sender = new HttpSender(pool);
     private final String node = "http://localhost:" + server.uri().getPort();
 
     Pool() throws IOException {}
@@ -249,7 +250,7 @@ final class ConnectionTest {
 
     private Exchange get() {
       return new Exchange(
-          attempt(Call.read("/v1/kv/k")), pool.endpoint(node), ConnectionPool.deadline(NEVER));
+          attempt(Call.read("/v1/kv/k")), pool.endpoint(node), Watchdog.deadline(NEVER));
     }
 
     private Socket acceptRequest() throws IOException {
@@ -259,7 +260,7 @@ final class ConnectionTest {
     }
 
     private void serveOnANewConnection(int status) throws IOException {
-      CompletableFuture<Response> response = sender.sendInBackground(get());
+      CompletableFuture<Response> response = pool.sendInBackground(get());
       RawServer.respond(acceptRequest(), status, "v", "Varve-Node: n1");
       assertThat(response.join().status()).isEqualTo(status);
     }
@@ -276,11 +277,11 @@ final class ConnectionTest {
     @Test
     void afterATimeout_noOlderConnectionIsUsed() throws IOException {
       Exchange silent = get();
-      CompletableFuture<Response> response = sender.sendInBackground(silent);
+      CompletableFuture<Response> response = pool.sendInBackground(silent);
       var _ = acceptRequest();
       serveOnANewConnection(200);
 
-      pool.setTimeout(silent, Duration.ZERO);
+      pool.watchdog().setTimeout(silent, Duration.ZERO);
 
       assertThatThrownBy(response::join).hasRootCauseInstanceOf(SocketTimeoutException.class);
       serveOnANewConnection(200);
@@ -295,7 +296,7 @@ final class ConnectionTest {
 
     @Test
     void responseThatIsClosedEarly_leavesThePool() throws IOException {
-      var response = CompletableFuture.supplyAsync(() -> sender.open(get()));
+      var response = CompletableFuture.supplyAsync(() -> pool.open(get()));
       RawServer.respond(acceptRequest(), 200, "unread");
 
       response.join().close();
@@ -306,11 +307,11 @@ final class ConnectionTest {
     @Test
     void errorOfTheApplication_doesNotCloseThePool() throws IOException {
       Attempt bulk = attempt(Call.of("POST", "/v1/bulk", Call.Kind.ONCE));
-      HttpSender.BodyWriter failing =
+      IOCallback<OutputStream> failing =
           _ -> {
             throw new StackOverflowError();
           };
-      var upload = CompletableFuture.supplyAsync(() -> sender.upload(bulk, -1, failing, NEVER));
+      var upload = CompletableFuture.supplyAsync(() -> pool.upload(bulk, -1, failing, NEVER));
       RawServer.respond(acceptRequest(), 100, "");
 
       assertThatThrownBy(upload::join).hasCauseInstanceOf(StackOverflowError.class);
