@@ -181,12 +181,9 @@ public final class VarveLockRegistry implements LockRegistry {
 
     private ConcurrentModificationException lost() {
       return new ConcurrentModificationException(
-          "The lock "
-              + lock.name()
-              + " was lost, and another holder may have run meanwhile. Fence the writes that it"
-              + " protects, or lengthen its lease of "
-              + lease.toMillis()
-              + " ms.");
+          ("The lock %s was lost, and another holder may have run meanwhile. Fence the writes that"
+               + " it protects, or lengthen its lease of %s ms.")
+              .formatted(lock.name(), lease.toMillis()));
     }
 
     private static void requireNotInterrupted() throws InterruptedException {

@@ -125,7 +125,7 @@ public final class VarveTemplate implements EntryReader {
 
   /** Converts an object to JSON, and writes the JSON to a key. */
   public void putJson(String key, Object value) {
-    put(key, translating(() -> client.toJson(value)));
+    put(key, toJson(value));
   }
 
   /**
@@ -141,7 +141,7 @@ public final class VarveTemplate implements EntryReader {
   }
 
   private VarveValue toValue(Object object) {
-    return object instanceof VarveValue value ? value : translating(() -> client.toJson(object));
+    return object instanceof VarveValue value ? value : toJson(object);
   }
 
   /**
@@ -159,9 +159,7 @@ public final class VarveTemplate implements EntryReader {
     VarveOperation addition = client.queue(queue).addition(toValue(job));
     Runnable alone = () -> client.run(ConditionalTransaction.of(addition));
     BoundTransaction bound = BoundTransaction.of(client);
-    if ((bound == null || bound.hasInnerTransaction())
-        && TransactionSynchronizationManager.isActualTransactionActive()
-        && TransactionSynchronizationManager.isSynchronizationActive()) {
+    if ((bound == null || bound.hasInnerTransaction()) && isInAnyTransaction()) {
       TransactionSynchronizationManager.registerSynchronization(
           new WriteAfterCommit(() -> BoundTransaction.outside(client, alone)));
     } else {
@@ -244,10 +242,7 @@ public final class VarveTemplate implements EntryReader {
 
   private @Nullable BoundTransaction transactionForWrite() {
     BoundTransaction bound = BoundTransaction.of(client);
-    // Spring ends the synchronization before it calls the listeners of a completed transaction.
-    if (bound == null
-        && TransactionSynchronizationManager.isActualTransactionActive()
-        && TransactionSynchronizationManager.isSynchronizationActive()) {
+    if (bound == null && isInAnyTransaction()) {
       throw new IllegalTransactionStateException(
           "The current transaction cannot include a write to Varve, because the"
               + " transaction belongs to another transaction manager, or has ended. Write in a"
@@ -255,6 +250,12 @@ public final class VarveTemplate implements EntryReader {
               + " transaction with a VarveTransactionManager.");
     }
     return bound;
+  }
+
+  /** Spring ends the synchronization before it calls the listeners of a completed transaction. */
+  private static boolean isInAnyTransaction() {
+    return TransactionSynchronizationManager.isActualTransactionActive()
+        && TransactionSynchronizationManager.isSynchronizationActive();
   }
 
   private <T> T translating(Supplier<T> call) {

@@ -71,20 +71,19 @@ record EntryParser(String prefix, List<String> profiles) {
     for (VarveEntry entry : entries) {
       String key = text(entry, entry.key()::text);
       String name = key.substring(prefix.length());
+      Supplier<String> value = () -> TextReader.textOf(entry.value().bytes(), key);
       Matcher document = DOCUMENT.matcher(name);
       if (document.matches()) {
         var target = document.group(1) == null ? sources : byProfile.get(document.group(1));
         if (target != null) {
-          documents(key, text(entry, () -> TextReader.textOf(entry.value().bytes(), key)))
+          documents(key, text(entry, value))
               .forEach(each -> target.add(new Document(each, document.group(1) != null)));
         }
       } else if (!key.endsWith("/")) { // Consul has such a key for each folder
-        single.put(
-            name.replace('/', '.'),
-            OriginTrackedValue.of(
-                withoutFinalNewline(
-                    text(entry, () -> TextReader.textOf(entry.value().bytes(), key))),
-                new KeyOrigin(key)));
+        // A file ends its only line with a line break, which Spring Boot's configtree: also
+        // removes.
+        String line = text(entry, value).replaceFirst("\\A([^\\r\\n]*)\\r?\\n\\z", "$1");
+        single.put(name.replace('/', '.'), OriginTrackedValue.of(line, new KeyOrigin(key)));
       }
     }
     byProfile.values().forEach(sources::addAll);
@@ -93,14 +92,6 @@ record EntryParser(String prefix, List<String> profiles) {
             new OriginTrackedMapPropertySource(ImportLocation.SCHEME + prefix, single, true),
             false));
     return sources;
-  }
-
-  /**
-   * A file ends its only line with a line break, which Spring Boot's {@code configtree:} also
-   * removes.
-   */
-  private static String withoutFinalNewline(String value) {
-    return value.replaceFirst("\\A([^\\r\\n]*)\\r?\\n\\z", "$1");
   }
 
   private static String text(VarveEntry entry, Supplier<String> part)
@@ -126,12 +117,8 @@ record EntryParser(String prefix, List<String> profiles) {
               ? " in line " + (marked.getProblemMark().getLine() + 1)
               : "";
       throw new InvalidConfigurationException(
-          "The document "
-              + key
-              + " is not valid "
-              + (isProperties ? "as properties" : "YAML")
-              + place
-              + ".");
+          "The document %s is not valid %s%s."
+              .formatted(key, isProperties ? "as properties" : "YAML", place));
     }
   }
 

@@ -100,7 +100,8 @@ record Fallback(EnvironmentLoader loader, StoredConfiguration stored, Log log) {
       return fallBack(tagged, InvalidConfigurationException.ofLoading(e).reason());
     }
     EnvironmentLoader.Loaded tagged = present.pass().revision() == null ? null : loadTags();
-    if (tagged == null || differences(tagged.pass()).isEmpty()) {
+    List<KeyDifference> differences = tagged == null ? List.of() : differences(tagged.pass());
+    if (tagged == null || differences.isEmpty()) {
       return new Choice(present, null, List.of());
     }
     try {
@@ -111,7 +112,7 @@ record Fallback(EnvironmentLoader loader, StoredConfiguration stored, Log log) {
       return fallBack(tagged, e.reason());
     }
     String ofPeer = changedSecret(tagged) == null ? rejectionOfPeer(present) : null;
-    return new Choice(ofPeer == null ? present : tagged, ofPeer, differences(tagged.pass()));
+    return new Choice(ofPeer == null ? present : tagged, ofPeer, differences);
   }
 
   private EnvironmentLoader.@Nullable Loaded loadTags() {
@@ -161,22 +162,20 @@ record Fallback(EnvironmentLoader loader, StoredConfiguration stored, Log log) {
   private List<KeyDifference> differences(LoadingPass tagged) {
     Map<VarveKey, VarveEntry> then = new HashMap<>();
     Map<VarveKey, VarveEntry> now = new HashMap<>();
-    tagged
-        .imports()
-        .forEach(
-            (location, prefixes) -> {
-              String tag = location.fallback();
-              if (tag != null) {
-                for (String prefix : prefixes) {
-                  boolean isOfProfile = !prefix.equals(location.prefix());
-                  stored
-                      .readTag(tag, prefix, isOfProfile)
-                      .entries()
-                      .forEach(entry -> then.put(entry.key(), entry));
-                  stored.read(prefix, isOfProfile).forEach(entry -> now.put(entry.key(), entry));
-                }
-              }
-            });
+    for (Map.Entry<ImportLocation, List<String>> each : tagged.imports().entrySet()) {
+      ImportLocation location = each.getKey();
+      String tag = location.fallback();
+      if (tag != null) {
+        for (String prefix : each.getValue()) {
+          boolean isOfProfile = !prefix.equals(location.prefix());
+          stored
+              .readTag(tag, prefix, isOfProfile)
+              .entries()
+              .forEach(old -> then.put(old.key(), old));
+          stored.read(prefix, isOfProfile).forEach(entry -> now.put(entry.key(), entry));
+        }
+      }
+    }
     return Stream.concat(then.keySet().stream(), now.keySet().stream())
         .distinct()
         .map(key -> new KeyDifference(key, then.get(key), now.get(key)))
@@ -250,18 +249,16 @@ record Fallback(EnvironmentLoader loader, StoredConfiguration stored, Log log) {
           && reportsOfPeers(present).anyMatch(peer -> peer.state() == VarveReport.State.APPLIED)) {
         return;
       }
-      stored
-          .client()
-          .reports()
-          .send(
-              new VarveReport(
-                  Reporter.newInstanceName(present.environment()),
-                  List.copyOf(present.pass().followedPrefixes()),
-                  VarveReport.State.REJECTED,
-                  stored.revision(),
-                  null,
-                  InvalidConfigurationException.of(isOfIo ? FAILED_IO : FAILED_START, failure)
-                      .reason()));
+      var report =
+          new VarveReport(
+              Reporter.newInstanceName(present.environment()),
+              List.copyOf(present.pass().followedPrefixes()),
+              VarveReport.State.REJECTED,
+              stored.revision(),
+              null,
+              InvalidConfigurationException.of(isOfIo ? FAILED_IO : FAILED_START, failure)
+                  .reason());
+      stored.client().reports().send(report);
     } catch (VarveException e) {
       LogFactory.getLog(LiveConfiguration.class)
           .warn("Cannot report the failed start. " + e.problem());

@@ -15,6 +15,7 @@ import io.varve.spring.config.refresh.InvalidConfigurationException;
 import io.varve.spring.config.refresh.PropertySourceSwap;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -221,18 +221,12 @@ final class LiveConfiguration implements SmartLifecycle {
   private void apply(EnvironmentLoader.Loaded next) throws InvalidConfigurationException {
     PropertySourceSwap sources = Objects.requireNonNull(swap);
     StoredConfiguration stored = next.pass().stored();
-    stored
-        .present()
-        .keySet()
-        .retainAll(
-            Stream.of(inForce, next)
-                .flatMap(each -> each.pass().followedPrefixes().stream())
-                .toList());
+    Set<String> followed = new HashSet<>(inForce.pass().followedPrefixes());
+    followed.addAll(next.pass().followedPrefixes());
+    stored.present().keySet().retainAll(followed);
+    List<PropertySource<?>> running = Environments.sourcesOf(context.getEnvironment());
     ConfigurationChange change =
-        sources.check(
-            start
-                .loader()
-                .merge(Environments.sourcesOf(context.getEnvironment()), inForce, next, wrapper));
+        sources.check(start.loader().merge(running, inForce, next, wrapper));
     boolean changesProfiles =
         !Environments.profilesOf(next.environment())
             .equals(Environments.profilesOf(inForce.environment()));
@@ -250,11 +244,8 @@ final class LiveConfiguration implements SmartLifecycle {
     installed = Environments.sourcesOf(change.after());
     if (!change.names().isEmpty() || status.state() != State.APPLIED) {
       log.info(
-          "The configuration of revision "
-              + stored.revision()
-              + " is in force. Changed: "
-              + abbreviate(change.names())
-              + ".");
+          "The configuration of revision %s is in force. Changed: %s."
+              .formatted(stored.revision(), abbreviate(change.names())));
     }
     Set<String> stale = sources.needingRestart();
     String shadowed = shadowed(change.after());

@@ -53,7 +53,7 @@ final class LoadingPass {
 
   private final Purpose purpose;
   private final StoredConfiguration stored;
-  private final Map<String, List<PropertySource<?>>> knownProfileSettings;
+  private final Map<String, List<PropertySource<?>>> knownProfileSettings = new HashMap<>();
   private final Map<String, List<PropertySource<?>>> foundProfileSettings = new HashMap<>();
   private final Map<ImportLocation, List<String>> prefixes = new LinkedHashMap<>();
   private final Map<String, ImportLocation.Importer> importers = new HashMap<>();
@@ -61,14 +61,8 @@ final class LoadingPass {
   private long tagRevision;
 
   LoadingPass(Purpose purpose, StoredConfiguration stored) {
-    this(purpose, stored, Map.of());
-  }
-
-  private LoadingPass(
-      Purpose purpose, StoredConfiguration stored, Map<String, List<PropertySource<?>>> known) {
     this.purpose = purpose;
     this.stored = stored;
-    this.knownProfileSettings = known;
   }
 
   static LoadingPass current() {
@@ -126,7 +120,9 @@ final class LoadingPass {
   }
 
   LoadingPass second() {
-    return new LoadingPass(purpose, stored, foundProfileSettings);
+    var second = new LoadingPass(purpose, stored);
+    second.knownProfileSettings.putAll(foundProfileSettings);
+    return second;
   }
 
   boolean knowsProfileSettings(ImportLocation location) {

@@ -11,6 +11,7 @@ import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.boot.logging.DeferredLog;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
 
@@ -67,18 +68,12 @@ final class StartListener implements ApplicationListener<SpringApplicationEvent>
       start = complete(loader, prepared.getEnvironment());
     } else if (event instanceof ApplicationContextInitializedEvent initialized && start != null) {
       log.replayTo(LiveConfiguration.class);
-      initialized
-          .getApplicationContext()
-          .getEnvironment()
-          .getPropertySources()
-          .addFirst(start.reads);
-      initialized.getApplicationContext().getBeanFactory().registerSingleton(BEAN_NAME, start);
+      ConfigurableApplicationContext context = initialized.getApplicationContext();
+      context.getEnvironment().getPropertySources().addFirst(start.reads);
+      context.getBeanFactory().registerSingleton(BEAN_NAME, start);
     } else if (event instanceof ApplicationStartedEvent started && start != null) {
-      started
-          .getApplicationContext()
-          .getEnvironment()
-          .getPropertySources()
-          .remove(start.reads.getName());
+      ConfigurableEnvironment environment = started.getApplicationContext().getEnvironment();
+      environment.getPropertySources().remove(start.reads.getName());
     } else if (event instanceof ApplicationFailedEvent failed) {
       LoadingPass.current().stored().close();
       LoadingPass.leave();
@@ -118,11 +113,9 @@ final class StartListener implements ApplicationListener<SpringApplicationEvent>
   private void describe(Fallback.Choice choice) {
     LoadingPass pass = choice.loaded().pass();
     pass.warnings().forEach(log::warn);
-    pass.stored()
-        .forbidden()
-        .forEach(
-            prefix ->
-                log.info("The token may not read " + prefix + ", so its keys are not imported."));
+    for (String prefix : pass.stored().forbidden()) {
+      log.info("The token may not read " + prefix + ", so its keys are not imported.");
+    }
     if (choice.rejection() != null) {
       log.error(
           "STARTING ON THE FALLBACK TAG, at revision %s, because the configuration of revision %s is rejected. %s Correct or revert the change."

@@ -4,7 +4,6 @@ import com.ulisesbocchio.jasyptspringboot.EncryptablePropertySourceConverter;
 import io.varve.client.report.VarveReport;
 import io.varve.spring.config.refresh.BeanRefresher;
 import io.varve.spring.config.refresh.CloudBeanRefresher;
-import io.varve.spring.config.refresh.LockOnlyRefresher;
 import io.varve.spring.config.refresh.RefreshScopePostProcessor;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -41,7 +40,7 @@ public final class VarveConfigAutoConfiguration {
       VarveConfigProperties properties) {
     return new LiveConfiguration(
         context,
-        cloud.getIfAvailable(LockOnlyRefresher::new),
+        cloud.getIfAvailable(BeanRefresher::new),
         wrapper.getIfAvailable(() -> source -> source),
         properties.watch());
   }

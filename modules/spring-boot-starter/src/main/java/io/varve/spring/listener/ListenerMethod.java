@@ -102,23 +102,20 @@ final class ListenerMethod {
           && !(value.contentType().contains("json") && value.text().startsWith("\""))) {
         return value.text();
       }
-      return type instanceof Class<?> plain
-          ? client.fromJson(value, plain)
-          : readGeneric(client, value, type);
+      if (type instanceof Class<?> plain) {
+        return client.fromJson(value, plain);
+      }
+      Object read =
+          client.jsonMapper().readValue(value.bytes(), client.jsonMapper().constructType(type));
+      if (read == null) {
+        throw new RejectJobException("The value is null, not a " + type.getTypeName() + '.');
+      }
+      return read;
     } catch (VarveException mismatch) {
       throw new RejectJobException(mismatch.problem().detail());
     } catch (IllegalStateException | JacksonException e) {
       // Jackson's message is left out, because it may quote the value.
       throw new RejectJobException("The value cannot be read as a " + type.getTypeName() + '.');
     }
-  }
-
-  private static Object readGeneric(VarveClient client, VarveValue value, Type type) {
-    Object read =
-        client.jsonMapper().readValue(value.bytes(), client.jsonMapper().constructType(type));
-    if (read == null) {
-      throw new RejectJobException("The value is null, not a " + type.getTypeName() + '.');
-    }
-    return read;
   }
 }

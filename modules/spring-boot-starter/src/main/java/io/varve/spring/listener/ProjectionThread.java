@@ -129,7 +129,7 @@ final class ProjectionThread extends ListenerThreads {
   private void follow(HeldLock held, Stream<WatchEvent> first, String position)
       throws InterruptedException {
     VarveWatch watch = client.watch(source()).after(position).previous(true);
-    try (WatchBatches batches = WatchBatches.read(first.iterator(), watch.open())) {
+    try (var batches = new WatchBatches(first.iterator(), watch.open())) {
       while (!isStopped()) {
         List<WatchEvent> batch = batches.take();
         if (batch.stream().anyMatch(ProjectionThread::needsRebuild)) {

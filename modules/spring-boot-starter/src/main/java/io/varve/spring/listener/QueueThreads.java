@@ -1,6 +1,5 @@
 package io.varve.spring.listener;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.client.queue.QueueConsumer;
 import io.varve.client.queue.QueueJob;
 import io.varve.client.queue.VarveQueue;
@@ -20,8 +19,7 @@ final class QueueThreads extends ListenerThreads {
    */
   private final ReentrantLock opening = new ReentrantLock();
 
-  @GuardedBy("this")
-  private @Nullable QueueConsumer consumer;
+  private volatile @Nullable QueueConsumer consumer;
 
   QueueThreads(VarveQueue queue, ListenerSettings settings, JobHandler handler) {
     super(queue.name(), settings.concurrency());
@@ -32,7 +30,7 @@ final class QueueThreads extends ListenerThreads {
 
   @Override
   void handleNext() throws InterruptedException {
-    QueueJob job = take(consumer());
+    QueueJob job = consumer().take();
     if (!begin(() -> giveUp(job))) {
       job.release(Duration.ZERO);
       return;
@@ -53,21 +51,6 @@ final class QueueThreads extends ListenerThreads {
     job.release(Duration.ZERO);
   }
 
-  private QueueJob take(QueueConsumer open) throws InterruptedException {
-    try {
-      return open.take();
-    } catch (IllegalStateException closed) {
-      forget(open); // unless this is a stop, the next attempt opens another consumer
-      throw closed;
-    }
-  }
-
-  private synchronized void forget(QueueConsumer closed) {
-    if (closed.equals(consumer)) {
-      consumer = null;
-    }
-  }
-
   /**
    * Returns the consumer that the threads share, and opens it if necessary. An open consumer
    * recovers from outages by itself.
@@ -75,10 +58,13 @@ final class QueueThreads extends ListenerThreads {
   private QueueConsumer consumer() throws InterruptedException {
     opening.lockInterruptibly();
     try {
-      QueueConsumer open = openConsumer();
+      QueueConsumer open = consumer;
       if (open == null) {
         open = queue.consumer(settings.lease(), settings.policy());
-        adopt(open);
+        consumer = open;
+        if (isStopped()) { // the stop may have missed it
+          open.close();
+        }
         LOG.info(
             "Taking jobs from %s; concurrency is %s."
                 .formatted(queue.name(), settings.concurrency()));
@@ -95,19 +81,8 @@ final class QueueThreads extends ListenerThreads {
         "Cannot take jobs from %s; retrying until it works. %s".formatted(queue.name(), failure));
   }
 
-  private synchronized @Nullable QueueConsumer openConsumer() {
-    return consumer;
-  }
-
-  private synchronized void adopt(QueueConsumer opened) {
-    consumer = opened;
-    if (isStopped()) {
-      opened.close();
-    }
-  }
-
   @Override
-  synchronized void onStop() {
+  void onStop() {
     if (consumer != null) {
       consumer.close();
     }

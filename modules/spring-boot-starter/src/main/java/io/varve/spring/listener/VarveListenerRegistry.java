@@ -236,10 +236,7 @@ public final class VarveListenerRegistry
   }
 
   private synchronized List<ListenerThreads> threadsOf(List<Listener> wanted) {
-    return started.entrySet().stream()
-        .filter(each -> wanted.contains(each.getValue()))
-        .map(Map.Entry::getKey)
-        .toList();
+    return started.keySet().stream().filter(each -> wanted.contains(started.get(each))).toList();
   }
 
   private synchronized List<Listener> listenersOf(String queue) {

@@ -28,36 +28,27 @@ final class WatchBatches implements AutoCloseable {
   @GuardedBy("this")
   private long weight;
 
-  @GuardedBy("this")
-  private boolean isClosed;
+  private volatile boolean isClosed;
+  private volatile @Nullable RuntimeException failure;
 
-  @GuardedBy("this")
-  private @Nullable RuntimeException failure;
-
-  private WatchBatches(WatchStream stream) {
+  /** Starts to read the events of {@code first}, and then those of {@code stream}. */
+  WatchBatches(Iterator<WatchEvent> first, WatchStream stream) {
     this.stream = stream;
-  }
-
-  /** Reads the events of {@code first}, and then those of {@code stream}. */
-  static WatchBatches read(Iterator<WatchEvent> first, WatchStream stream) {
-    var batches = new WatchBatches(stream);
-    Thread reader =
-        new Thread(() -> batches.readAll(first), Thread.currentThread().getName() + "-watch");
+    Thread reader = new Thread(() -> readAll(first), Thread.currentThread().getName() + "-watch");
     reader.setDaemon(true);
     reader.start();
-    return batches;
   }
 
   private void readAll(Iterator<WatchEvent> first) {
     try {
-      while (!isClosed() && first.hasNext()) {
+      while (!isClosed && first.hasNext()) {
         add(first.next());
       }
       while (stream.hasNext()) {
         add(stream.next());
       }
     } catch (RuntimeException e) {
-      fail(e);
+      failure = e;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
@@ -89,14 +80,6 @@ final class WatchBatches implements AutoCloseable {
 
   private static long weigh(@Nullable VarveValue value) {
     return value == null ? 0 : value.length() / BYTES_PER_WEIGHT;
-  }
-
-  private synchronized boolean isClosed() {
-    return isClosed;
-  }
-
-  private synchronized void fail(RuntimeException e) {
-    failure = e;
   }
 
   /** Waits for an event, and returns all that have arrived. Throws once the watch has ended. */

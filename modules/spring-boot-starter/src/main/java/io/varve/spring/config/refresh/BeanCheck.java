@@ -80,8 +80,9 @@ record BeanCheck(ConfigurableListableBeanFactory beans, PropertiesBinder binder)
   }
 
   private static InvalidConfigurationException cannotBind(String bean, String text, String type) {
+    String withoutDefaults = text.replaceAll("(\\$\\{[^:}]*):.*", "$1}");
     return new InvalidConfigurationException(
-        "The bean %s cannot bind %s as %s.".formatted(bean, withoutDefaults(text), type));
+        "The bean %s cannot bind %s as %s.".formatted(bean, withoutDefaults, type));
   }
 
   private void checkSchedules(String beanName, ConfigurationChange change)
@@ -164,10 +165,6 @@ record BeanCheck(ConfigurableListableBeanFactory beans, PropertiesBinder binder)
 
   static String textOf(TypeDescriptor target) {
     return Objects.requireNonNull(target.getAnnotation(Value.class)).value();
-  }
-
-  static String withoutDefaults(String text) {
-    return text.replaceAll("(\\$\\{[^:}]*):.*", "$1}");
   }
 
   /** Returns the fields, parameters and setters of a bean that have {@code @Value}. */

@@ -22,8 +22,8 @@ import org.springframework.core.Ordered;
  * the change event and discards the refresh-scoped beans. Unlike that endpoint, it does not read
  * the configuration again, so the beans get exactly the values that were validated.
  */
-public final class CloudBeanRefresher
-    implements BeanRefresher, ApplicationListener<EnvironmentChangeEvent>, Ordered {
+public final class CloudBeanRefresher extends BeanRefresher
+    implements ApplicationListener<EnvironmentChangeEvent>, Ordered {
   private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
   private final ConfigurableApplicationContext context;
@@ -58,18 +58,21 @@ public final class CloudBeanRefresher
   }
 
   @Override
-  public List<String> scopedBeans() {
+  List<String> scopedBeans() {
     ConfigurableListableBeanFactory beans = context.getBeanFactory();
     return Arrays.stream(beans.getBeanDefinitionNames())
-        .filter(
-            name ->
-                beans.getRegisteredScope(String.valueOf(beans.getBeanDefinition(name).getScope()))
-                    instanceof RefreshScope)
+        .filter(name -> isScoped(beans, name))
         .toList();
   }
 
+  static boolean isScoped(ConfigurableListableBeanFactory beans, String name) {
+    return beans.containsBeanDefinition(name)
+        && beans.getRegisteredScope(String.valueOf(beans.getBeanDefinition(name).getScope()))
+            instanceof RefreshScope;
+  }
+
   @Override
-  public void refresh(Set<String> changed) {
+  void refresh(Set<String> changed) {
     runDetached(() -> context.publishEvent(new OwnEvent(context, changed)));
     runDetached(scope::refreshAll);
   }

@@ -68,23 +68,21 @@ public final class EffectiveProperties {
   @Nullable String valueOf(String name) {
     try {
       ConfigurationPropertySource source = sourceOf(nameOf(name));
-      Object exact =
-          source != null && source.getUnderlyingSource() instanceof PropertySource<?> raw
-              ? raw.getProperty(name)
-              : null;
       ConfigurationProperty relaxed =
           source == null ? null : source.getConfigurationProperty(nameOf(name));
-      return relaxed == null
-          ? null
-          : resolve(Objects.requireNonNullElse(exact, relaxed.getValue()).toString());
+      if (source == null || relaxed == null) {
+        return null;
+      }
+      Object exact =
+          source.getUnderlyingSource() instanceof PropertySource<?> raw
+              ? raw.getProperty(name)
+              : null;
+      return listed.resolvePlaceholders(
+          Objects.requireNonNullElse(exact, relaxed.getValue()).toString());
     } catch (RuntimeException e) {
-      return "${" + name
-          + "}"; // a circular placeholder or a wrong ciphertext, which no bean can bind
+      // A circular placeholder or a wrong ciphertext, which no bean can bind.
+      return "${" + name + "}";
     }
-  }
-
-  String resolve(String text) {
-    return listed.resolvePlaceholders(text);
   }
 
   /** Whether the value in effect is from Varve. */

@@ -81,7 +81,7 @@ final class FieldMerge {
           && isNested(current, wanted)
           && isNested(old, wanted)
           && !setByInit.contains(field)
-          && !PropertiesRebinder.isReplacedAsAWhole(wanted.getClass())) {
+          && !PropertiesBinder.isReplacedAsAWhole(wanted.getClass())) {
         plan(current, old, wanted, depth + 1);
         writes.add(
             () -> {

@@ -1,6 +1,7 @@
 package io.varve.spring.config.refresh;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindConstructorProvider;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -143,7 +145,7 @@ final class PropertiesBinder {
                   } else if (part.getValue() != null && part.getValue().get() instanceof Map) {
                     maps.add(name);
                   } else if (binding.getDepth() > 0
-                      && PropertiesRebinder.isReplacedAsAWhole(part.getType().toClass())) {
+                      && isReplacedAsAWhole(part.getType().toClass())) {
                     wholes.add(name);
                   }
                 }
@@ -169,6 +171,16 @@ final class PropertiesBinder {
   boolean lacksBeansFor(RuntimeException failure) {
     return context == null
         && NestedExceptionUtils.getMostSpecificCause(failure) instanceof ConverterNotFoundException;
+  }
+
+  /** Whether the binder builds a value of this type anew, instead of calling its setters. */
+  static boolean isReplacedAsAWhole(Class<?> type) {
+    return type.isArray()
+        || type.isRecord()
+        || Map.class.isAssignableFrom(type)
+        || Collection.class.isAssignableFrom(type)
+        || type.getName().startsWith("java.")
+        || BindConstructorProvider.DEFAULT.getBindConstructor(type, false) != null;
   }
 
   private static BindHandler handler(PropertiesBean bean) {

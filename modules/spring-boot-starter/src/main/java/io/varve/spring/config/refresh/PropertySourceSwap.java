@@ -37,7 +37,6 @@ public final class PropertySourceSwap {
   private final ConfigurableListableBeanFactory beans;
   private final BeanRefresher refresher;
   private final BeanCheck check;
-  private final PropertiesRebinder rebinder;
   private final ConfigurableEnvironment atStart;
   private final Set<ConfigurationPropertyName> readAtStart;
 
@@ -53,7 +52,6 @@ public final class PropertySourceSwap {
     this.beans = context.getBeanFactory();
     this.refresher = refresher;
     this.check = new BeanCheck(beans, new PropertiesBinder(context));
-    this.rebinder = new PropertiesRebinder(context, check.binder());
     this.readAtStart = reads.finish(context.getEnvironment());
     this.atStart = Environments.copy(context.getEnvironment());
   }
@@ -81,7 +79,7 @@ public final class PropertySourceSwap {
     // old and new values. This thread therefore creates all such beans before the swap, and again
     // after the swap.
     List<String> scoped = refresher.scopedBeans().stream().filter(this::tryCreate).toList();
-    List<PropertiesRebinder.Rebinding> rebindings;
+    List<Rebinding> rebindings;
     try {
       rebindings = install(change);
     } catch (RuntimeException e) {
@@ -116,16 +114,26 @@ public final class PropertySourceSwap {
   }
 
   /** Installs the sources, which init methods may read, and changes no bean yet. */
-  private List<PropertiesRebinder.Rebinding> install(ConfigurationChange change) {
+  private List<Rebinding> install(ConfigurationChange change) {
     Environments.install(context.getEnvironment(), Environments.sourcesOf(change.after()));
     return singletonsAffectedBy(change).stream()
-        .filter(rebinder::canRebind)
-        .map(bean -> rebinder.prepare(bean, change))
+        .filter(this::canRebind)
+        .map(bean -> Rebinding.prepare(check.binder(), bean, context.getBean(bean.name()), change))
         .toList();
   }
 
-  private void rebind(List<PropertiesRebinder.Rebinding> rebindings, ConfigurationChange change) {
-    for (PropertiesRebinder.Rebinding each : rebindings) {
+  private boolean canRebind(PropertiesBean bean) {
+    String setting = "spring.cloud.refresh.never-refreshable";
+    List<String> excluded =
+        List.of(context.getEnvironment().getProperty(setting, String[].class, new String[0]));
+    return !bean.isValueObject()
+        && !bean.isResource()
+        && !excluded.contains(bean.name())
+        && !excluded.contains(bean.type().getName());
+  }
+
+  private void rebind(List<Rebinding> rebindings, ConfigurationChange change) {
+    for (Rebinding each : rebindings) {
       change.below(each.bean().prefix()).forEach(stuck::remove);
       stuck.addAll(each.apply());
       if (!each.isComplete()) {
@@ -165,7 +173,7 @@ public final class PropertySourceSwap {
         .filter(name -> isReadAtStart(name) || injected.contains(name))
         .forEach(names::add);
     for (PropertiesBean bean : singletonsAffectedBy(sinceStart)) {
-      if (!rebinder.canRebind(bean)
+      if (!canRebind(bean)
           || bean.hasLifecycle()
           || incomplete.contains(bean.name())
           || isOfLibrary(bean)) {

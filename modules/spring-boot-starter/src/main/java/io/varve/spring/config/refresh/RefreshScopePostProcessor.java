@@ -2,7 +2,6 @@ package io.varve.spring.config.refresh;
 
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.PriorityOrdered;
 
@@ -21,19 +20,13 @@ public final class RefreshScopePostProcessor implements BeanPostProcessor, Prior
 
   @Override
   public Object postProcessBeforeInitialization(Object instance, String name) {
+    ConfigurableListableBeanFactory beans = context.getBeanFactory();
     PropertiesBean bean =
-        isRefreshScoped(name) ? PropertiesBean.of(context.getBeanFactory(), name) : null;
+        CloudBeanRefresher.isScoped(beans, name) ? PropertiesBean.of(beans, name) : null;
     if (bean != null && !bean.isValueObject()) {
       binder.bindAheadOfBoot(bean, instance, context.getEnvironment());
     }
     return instance;
-  }
-
-  private boolean isRefreshScoped(String name) {
-    ConfigurableListableBeanFactory beans = context.getBeanFactory();
-    return beans.containsBeanDefinition(name)
-        && beans.getRegisteredScope(String.valueOf(beans.getBeanDefinition(name).getScope()))
-            instanceof RefreshScope;
   }
 
   @Override
