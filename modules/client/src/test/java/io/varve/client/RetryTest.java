@@ -285,6 +285,18 @@ final class RetryTest {
   }
 
   @Test
+  void forcedRestore_endsTheClientIdToo() {
+    server.json(200, WRITTEN).lose().json(200, WRITTEN);
+
+    client.put("k", "v");
+    assertThatThrownBy(() -> client.admin().forcingRestores().restoreCheckpoint("c", "0"))
+        .isInstanceOf(UnknownOutcomeException.class);
+    client.put("k", "v");
+
+    assertThat(server.callIds()).containsExactly("c1.0.1", "", "c2.0.1");
+  }
+
+  @Test
   void writeThatWasSentBefore_neverGetsANewId() {
     server.lose().problem(410, "CLIENT_EXPIRED", "").fenced();
     server.problem(503, "STORE_UNAVAILABLE", "").problem(410, "CLIENT_EXPIRED", "").fenced();

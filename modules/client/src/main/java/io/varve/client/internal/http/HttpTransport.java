@@ -136,7 +136,7 @@ public final class HttpTransport {
   }
 
   private void noteRestore(Call call) {
-    if (call.target().endsWith("/restore")) {
+    if (call.name().endsWith("/restore")) {
       clientIds.forget();
     }
   }
