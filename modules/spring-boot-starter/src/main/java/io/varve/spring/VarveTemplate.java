@@ -130,11 +130,11 @@ public final class VarveTemplate implements EntryReader {
 
   /**
    * Writes to a new key that ends with the revision of the commit; see {@link
-   * TransactionView#append}. A {@link VarveValue} is stored unchanged, and any other object is
-   * converted to JSON.
+   * TransactionView#append}. A string is stored as UTF-8 text, a {@link VarveValue} is stored
+   * unchanged, and any other object is converted to JSON.
    */
   public void append(String prefix, Object value) {
-    VarveValue stored = toValue(value);
+    VarveValue stored = value instanceof String text ? VarveValue.text(text) : toValue(value);
     write(
         transaction -> transaction.append(prefix, stored),
         () -> client.run(ConditionalTransaction.of(VarveOperation.append(prefix, stored))));

@@ -346,6 +346,15 @@ final class TransactionsIT {
   }
 
   @Test
+  void append_storesAStringAsText_asPutDoes() {
+    varve.append("tx/log/", "alone");
+    in.required(() -> varve.append("tx/log/", "joined"));
+
+    assertThat(other.scan(ALL).map(VarveEntry::value))
+        .containsExactly(VarveValue.text("alone"), VarveValue.text("joined"));
+  }
+
+  @Test
   void at_readsThePast_outsideTheTransaction() {
     long revision = other.put("tx/a", "old").revision();
     in.required(
