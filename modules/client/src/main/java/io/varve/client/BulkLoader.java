@@ -190,7 +190,15 @@ final class BulkLoader {
       if (ResponseJson.isTrue(node, "done")) {
         return true;
       }
-      chunk = chunk(node, committed);
+      long operations = ResponseJson.number(node, "operations");
+      JsonNode rate = ResponseJson.optional(node, "opsPerSecond");
+      chunk =
+          new BulkChunk(
+              committed.chunks() + 1,
+              operations,
+              ResponseJson.number(node, "revision"),
+              rate == null ? 0 : rate.doubleValue(),
+              committed.operations() + operations);
     } catch (JacksonException | IllegalArgumentException e) {
       throw failed(TransportFailures.unexpected(0, NAME));
     }
@@ -229,20 +237,5 @@ final class BulkLoader {
                 + " operations. These operations are committed.",
             false);
     return new BulkLoadException(problem, committed, true, 0, cause);
-  }
-
-  /**
-   * Reads a chunk of a bulk load. {@code before} is the part of the load that was committed
-   * earlier.
-   */
-  private static BulkChunk chunk(JsonNode line, BulkResult before) {
-    long operations = ResponseJson.number(line, "operations");
-    JsonNode rate = ResponseJson.optional(line, "opsPerSecond");
-    return new BulkChunk(
-        before.chunks() + 1,
-        operations,
-        ResponseJson.number(line, "revision"),
-        rate == null ? 0 : rate.doubleValue(),
-        before.operations() + operations);
   }
 }

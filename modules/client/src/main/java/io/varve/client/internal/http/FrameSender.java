@@ -85,15 +85,17 @@ final class FrameSender {
       return response == null
           ? null
           : new Response(
-              attempt.call(),
-              response.code(),
-              name -> Optional.ofNullable(Field.of(name)).map(response::get),
-              response.body());
+              attempt.call(), response.code(), name -> header(response, name), response.body());
     } catch (IOException e) {
       throw TransportFailures.of(exchange, e);
     } finally {
       pool.watchdog().remove(exchange);
     }
+  }
+
+  private static Optional<String> header(Frame response, String name) {
+    Field field = Field.of(name);
+    return Optional.ofNullable(field == null ? null : response.get(field));
   }
 
   /** Returns the frame for an attempt, or null if the attempt needs a request of its own. */
