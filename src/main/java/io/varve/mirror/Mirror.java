@@ -217,12 +217,13 @@ public final class Mirror implements AutoCloseable {
         dropResync(asked, "its source does not respond");
       }
       if (OTHER_HISTORY.contains(e.code())) {
-        handleFailure(MirrorErrors.sourceReplaced(settings.name()));
+        StoreException replaced = MirrorErrors.sourceReplaced(settings.name());
+        handleFailure(replaced.code().name(), replaced.detail());
       } else {
         handleFailure(e.code(), e.problem().detail());
       }
     } catch (StoreException e) {
-      handleFailure(e);
+      handleFailure(e.code().name(), e.detail());
     } catch (RuntimeException | Error e) { // such as a lack of memory, which may pass
       log.error(
           "Mirror {} failed unexpectedly; retrying in {} s", settings.name(), RETRY.toSeconds(), e);
@@ -240,10 +241,6 @@ public final class Mirror implements AutoCloseable {
           settings.name(),
           why);
     }
-  }
-
-  private void handleFailure(StoreException e) {
-    handleFailure(e.code().name(), e.detail());
   }
 
   private void handleFailure(String code, String why) {

@@ -132,8 +132,8 @@ public record BackupCatalog(
   }
 
   BackupCatalog with(LogObject added) {
-    return new BackupCatalog(
-        storeId, checkpoints, Stream.concat(log.stream(), Stream.of(added)).sorted().toList());
+    var longer = Stream.concat(log.stream(), Stream.of(added)).sorted(LogObject.BY_NAME);
+    return new BackupCatalog(storeId, checkpoints, longer.toList());
   }
 
   BackupCatalog without(LogObject deleted) {

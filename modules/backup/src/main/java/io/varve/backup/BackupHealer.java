@@ -79,7 +79,8 @@ final class BackupHealer {
     }
     List<BackupCheckpoint> kept = catalog.neededSince(keptSince);
     // First, because the time of its newest object must precede the other listings.
-    Map<String, ObjectStore.Metadata> logObjects = listLog(catalog);
+    long from = catalog.log().isEmpty() ? 0 : catalog.log().getFirst().previous();
+    Map<String, ObjectStore.Metadata> logObjects = LogObject.listNames(objects, storeId, from);
     boolean isLogIntact = healLog(catalog, kept, logObjects, source);
     healManifests(kept, BackupCheckpoint.COMPLETE, BackupCheckpoint.COPIES);
     healManifests(kept, BackupCheckpoint.COPIES, BackupCheckpoint.COMPLETE);
@@ -91,12 +92,6 @@ final class BackupHealer {
             .map(ObjectStore.Metadata::modified)
             .max(Comparator.naturalOrder())
             .orElse(checkedUpTo);
-  }
-
-  private Map<String, ObjectStore.Metadata> listLog(BackupCatalog catalog) {
-    long previous = catalog.log().isEmpty() ? 0 : catalog.log().getFirst().previous();
-    return objects.list(
-        storeId + "/" + LogObject.DIRECTORY, previous == 0 ? "" : ObjectNames.format(previous));
   }
 
   private boolean isUnchecked(ObjectStore.Metadata object) {

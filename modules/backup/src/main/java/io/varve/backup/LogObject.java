@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.commons.io.function.Uncheck;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param last the revision of its last record, or else {@code previous}
  * @param upToMs no record up to this time is in a later object; ms since 1970
  */
-record LogObject(long previous, long last, long upToMs) implements Comparable<LogObject> {
+record LogObject(long previous, long last, long upToMs) {
   static final String DIRECTORY = "log";
 
   private static final int HASH_BYTES = 32;
@@ -60,18 +61,21 @@ record LogObject(long previous, long last, long upToMs) implements Comparable<Lo
     }
   }
 
-  private static final Comparator<LogObject> BY_NAME =
+  static final Comparator<LogObject> BY_NAME =
       Comparator.comparingLong(LogObject::previous)
           .thenComparingLong(LogObject::last)
           .thenComparingLong(LogObject::upToMs);
 
   /** Lists the objects whose {@code previous} is at least {@code from}, sorted. */
   static List<LogObject> list(ObjectStore objects, StoreId storeId, long from) {
-    var names =
-        objects.list(storeId + "/" + DIRECTORY, from == 0 ? "" : ObjectNames.format(from)).keySet();
-    return ObjectNames.parse(names, 3)
+    return ObjectNames.parse(listNames(objects, storeId, from).keySet(), 3)
         .map(name -> new LogObject(name[0], name[1], name[2]))
         .toList();
+  }
+
+  static Map<String, ObjectStore.Metadata> listNames(
+      ObjectStore objects, StoreId storeId, long from) {
+    return objects.list(storeId + "/" + DIRECTORY, from == 0 ? "" : ObjectNames.format(from));
   }
 
   boolean isHeartbeat() {
@@ -183,10 +187,5 @@ record LogObject(long previous, long last, long upToMs) implements Comparable<Lo
     byte[] ahead = source.readNBytes(bytes);
     source.reset();
     return ahead;
-  }
-
-  @Override
-  public int compareTo(LogObject other) {
-    return BY_NAME.compare(this, other);
   }
 }

@@ -24,9 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,7 +65,7 @@ final class LogUploader {
 
   /** Objects at the end of the log that are known to have this store's records. */
   @GuardedBy("this")
-  private final NavigableSet<LogObject> agreed = new TreeSet<>();
+  private final Set<LogObject> agreed = new HashSet<>();
 
   /** The losses and clock errors that were seen in the backup since its last full listing. */
   @GuardedBy("this")

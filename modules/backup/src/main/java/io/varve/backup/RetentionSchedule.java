@@ -62,21 +62,17 @@ final class RetentionSchedule {
       }
     } catch (StoreException e) {
       isRequested = true;
-      failed(e);
+      counters.failures.increment();
+      String message =
+          "Old objects cannot be deleted, so the backup grows and keeps erased values. "
+              + e.detail();
+      if (++failures >= REPORTED_FAILURES && !message.equals(error)) {
+        error = message;
+        log.warn("{} The deletion is retried", message);
+      }
     }
     Duration longer = pause.multipliedBy(2).plusSeconds(1);
     pause = !isRequested ? Duration.ZERO : longer.compareTo(MAX_PAUSE) < 0 ? longer : MAX_PAUSE;
-  }
-
-  private void failed(StoreException cause) {
-    counters.failures.increment();
-    String message =
-        "Old objects cannot be deleted, so the backup grows and keeps erased values. "
-            + cause.detail();
-    if (++failures >= REPORTED_FAILURES && !message.equals(error)) {
-      error = message;
-      log.warn("{} The deletion is retried", message);
-    }
   }
 
   /** Why the retention keeps failing, with a remedy; otherwise null. */

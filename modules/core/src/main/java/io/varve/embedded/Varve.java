@@ -431,7 +431,7 @@ public final class Varve implements AutoCloseable {
   public Committed<Long> revertCommit(long revision) {
     var commit = new Revision(revision);
     KeyRanges keys = call(() -> stores.store().commitReader().keysOf(commit, KeyRanges.ALL));
-    return revert(new RevertRequest.OfCommit(keys, commit, RevertRequest.Options.STRICT));
+    return revert(new RevertRequest.OfCommit(keys, commit, commit, RevertRequest.Options.STRICT));
   }
 
   /**

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 /** Decides which transactions may commit, and commits them. Thread-safe. */
 final class Committer implements AutoCloseable {
   /*
-   * Every commit takes these steps, in commit():
+   * Every commit takes these steps, in attempt():
    *
    *   admit     check the owners of ranges; wait until writes are admitted, and for the turn of a
    *             large commit (see LargeCommitLimiter)
@@ -102,15 +102,11 @@ final class Committer implements AutoCloseable {
     commits.skipRevisionsUpTo(revision.value());
   }
 
-  /** Admits, prepares and orders a commit. The caller then waits for it, now or later. */
-  Pending<CommitResult> commit(CommitRequest request) {
-    return attempt(request, _ -> null);
-  }
-
   /**
-   * Commits like {@link #commit(CommitRequest)}, together with rows of locks and queues.
+   * Admits, prepares and orders a commit. The caller then waits for it, now or later.
    *
-   * @param rows makes the rows, given the receiver of a step that is no longer possible
+   * @param rows makes its rows of locks and queues, if any, given the receiver of a step that is no
+   *     longer possible
    */
   Pending<CommitResult> commit(
       CommitRequest request,

@@ -77,19 +77,15 @@ public final class IdempotentRequests {
       throw IdempotencyErrors.idempotencyInProgress(RETRY_MS);
     }
     try {
-      return new Claim(id, findVisible(id));
+      CommittedIdempotencyRecord found = store.idempotency().find(id);
+      if (found != null) {
+        awaitVisible(store, found, commitTimeout);
+      }
+      return new Claim(id, found);
     } catch (RuntimeException | Error e) {
       running.remove(id);
       throw e;
     }
-  }
-
-  private @Nullable CommittedIdempotencyRecord findVisible(IdempotencyId id) {
-    CommittedIdempotencyRecord found = store.idempotency().find(id);
-    if (found != null) {
-      awaitVisible(store, found, commitTimeout);
-    }
-    return found;
   }
 
   /**

@@ -63,12 +63,12 @@ public final class MirroredRangeManager {
       return;
     }
     List<MirroredRange> after = new ArrayList<>(before);
-    boolean isKnown = after.removeIf(own -> isOf(range.mirror(), own));
+    boolean isKnown = after.removeIf(own -> own.mirror().equals(range.mirror()));
     for (MirroredRange other : before) {
-      if (isOf(range.mirror(), other) && !other.prefix().equals(range.prefix())) {
+      if (other.mirror().equals(range.mirror()) && !other.prefix().equals(range.prefix())) {
         throw MirrorErrors.prefixChanged(other);
       }
-      if (!isOf(range.mirror(), other) && other.overlaps(range)) {
+      if (!other.mirror().equals(range.mirror()) && other.overlaps(range)) {
         throw MirrorErrors.overlapping(range, other);
       }
     }
@@ -96,10 +96,6 @@ public final class MirroredRangeManager {
     }
   }
 
-  private static boolean isOf(String mirror, MirroredRange range) {
-    return range.mirror().equals(mirror);
-  }
-
   private boolean isEmpty(MirroredRange range) {
     try (Snapshot newest = store.snapshot()) {
       ScanOptions first = new ScanOptions(1, 1, false, true);
@@ -110,7 +106,7 @@ public final class MirroredRangeManager {
   /** Takes the range from a mirror and forgets its position. The keys stay. */
   public synchronized void detach(String mirror) {
     List<MirroredRange> after = new ArrayList<>(ranges());
-    if (after.removeIf(range -> isOf(mirror, range))) {
+    if (after.removeIf(range -> range.mirror().equals(mirror))) {
       write(after, mirror);
     }
   }
@@ -268,6 +264,6 @@ public final class MirroredRangeManager {
   }
 
   private boolean isAttached(String mirror) {
-    return ranges().stream().anyMatch(range -> isOf(mirror, range));
+    return ranges().stream().anyMatch(range -> range.mirror().equals(mirror));
   }
 }

@@ -6,8 +6,8 @@ import io.varve.model.KeyRange;
 import io.varve.model.MirroredRange;
 import io.varve.model.ownership.OwnedRange;
 import io.varve.mvcc.MvccStore;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,22 +17,15 @@ import org.jspecify.annotations.Nullable;
 final class RangeOwners {
   private final MvccStore store;
   private final WriteAdmission admission;
-  private volatile Cached cached;
+  private volatile Cached cached = new Cached(List.of(), List.of(), List.of());
 
   /** All owned ranges, and the lists that they were derived from. */
   private record Cached(
-      List<OwnedRange> reserved, List<MirroredRange> mirrored, List<OwnedRange> all) {
-    static Cached of(List<OwnedRange> reserved, List<MirroredRange> mirrored) {
-      List<OwnedRange> all = new ArrayList<>(reserved);
-      mirrored.forEach(range -> all.add(OwnedRange.ofMirror(range)));
-      return new Cached(reserved, mirrored, List.copyOf(all));
-    }
-  }
+      List<OwnedRange> reserved, List<MirroredRange> mirrored, List<OwnedRange> all) {}
 
   RangeOwners(MvccStore store, WriteAdmission admission) {
     this.store = store;
     this.admission = admission;
-    this.cached = Cached.of(admission.reserved(), store.metadata().mirroredRanges());
   }
 
   /**
@@ -79,7 +72,8 @@ final class RangeOwners {
     List<MirroredRange> mirrored = store.metadata().mirroredRanges();
     Cached known = cached;
     if (!known.reserved().equals(reserved) || !known.mirrored().equals(mirrored)) {
-      known = Cached.of(reserved, mirrored);
+      var all = Stream.concat(reserved.stream(), mirrored.stream().map(OwnedRange::ofMirror));
+      known = new Cached(reserved, mirrored, all.toList());
       cached = known;
     }
     return known.all();

@@ -73,10 +73,5 @@ public sealed interface RevertRequest {
             "The first commit is %s; give a revision from 1 to %s.".formatted(first, commit));
       }
     }
-
-    /** Creates the request that undoes one commit. */
-    public OfCommit(KeyRanges keys, Revision commit, Options options) {
-      this(keys, commit, commit, options);
-    }
   }
 }

@@ -56,7 +56,6 @@ public final class StoreTransactionManager implements AutoCloseable {
 
   private final MvccStore store;
   private final TransactionSettings settings;
-
   private final Committer committer;
   private final CommitTimers timers;
   private final TransactionHost host;

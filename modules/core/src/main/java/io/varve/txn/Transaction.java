@@ -279,7 +279,15 @@ public final class Transaction implements WriteView, AutoCloseable {
     limits.check(key);
     beginWrite();
     resolveIncrement(key);
-    Value renewed = renewed(key, expiresAtMs);
+    Write own = buffer.written(key);
+    Value renewed = null;
+    if (own != null) {
+      Value value = visible(own);
+      renewed = value == null ? null : value.expiringAt(expiresAtMs);
+    } else if (!buffer.deletedKeys().contains(key)) {
+      buffer.read(key);
+      renewed = snapshot.renew(key, expiresAtMs);
+    }
     requireActive(); // had it expired meanwhile, the snapshot would not hold any more
     if (renewed == null) {
       buffer.countOperation();
@@ -287,19 +295,6 @@ public final class Transaction implements WriteView, AutoCloseable {
     }
     buffer.write(key, renewed);
     return true;
-  }
-
-  private @Nullable Value renewed(Key key, long expiresAtMs) {
-    Write own = buffer.written(key);
-    if (own != null) {
-      Value value = visible(own);
-      return value == null ? null : value.expiringAt(expiresAtMs);
-    }
-    if (buffer.deletedKeys().contains(key)) {
-      return null;
-    }
-    buffer.read(key);
-    return snapshot.renew(key, expiresAtMs);
   }
 
   @Override
@@ -484,7 +479,8 @@ public final class Transaction implements WriteView, AutoCloseable {
     }
     // In a commit of their own. After it, all that was read is visible: it was ordered earlier.
     var provenance = new Provenance(options.id(), options.label(), null);
-    var commit = host.committer().commit(CommitRequest.blind(WriteSet.NONE, records, provenance));
+    var request = CommitRequest.blind(WriteSet.NONE, records, provenance);
+    Pending<CommitResult> commit = host.committer().commit(request, _ -> null);
     return commit.then(
         stored -> {
           var _ = stored.await();

@@ -69,7 +69,7 @@ final class RangeOwnersTest {
           new CommitRequest(
               WRITES, List.of(), Provenance.NONE, null, null, null, null, phases, null);
 
-      StoreFailure.expect(ErrorCode.RANGE_IS_MIRRORED, () -> committer.commit(request));
+      StoreFailure.expect(ErrorCode.RANGE_IS_MIRRORED, () -> committer.order(request));
       assertThat(fixture.get("r/k")).isNull();
     }
   }

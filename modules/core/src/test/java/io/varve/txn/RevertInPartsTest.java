@@ -73,7 +73,7 @@ final class RevertInPartsTest {
             () ->
                 run(
                     new RevertRequest.OfCommit(
-                        KeyRanges.ALL, deletion, RevertRequest.Options.STRICT)))
+                        KeyRanges.ALL, deletion, deletion, RevertRequest.Options.STRICT)))
         .hasMessageContainingAll("full after 3 keys", "--in-parts");
     assertThat(state()).hasSize(2);
 
@@ -131,7 +131,8 @@ final class RevertInPartsTest {
     try (Transaction transaction = fixture.begin()) {
       RevertSummary part =
           transaction.revert(
-              new RevertRequest.OfCommit(keys, both, RevertRequest.Options.ofPart(Key.LOWEST)),
+              new RevertRequest.OfCommit(
+                  keys, both, both, RevertRequest.Options.ofPart(Key.LOWEST)),
               _ -> fixture.nanos.addAndGet(Duration.ofSeconds(6).toNanos()));
 
       assertThat(part.keys()).isOne();
@@ -197,7 +198,10 @@ final class RevertInPartsTest {
     fixture.put("k", "old");
     Revision expiring = commit(null, view -> view.put(Key.of("k"), Value.of("new").expiringAt(1)));
 
-    var _ = run(new RevertRequest.OfCommit(KeyRanges.ALL, expiring, RevertRequest.Options.STRICT));
+    var _ =
+        run(
+            new RevertRequest.OfCommit(
+                KeyRanges.ALL, expiring, expiring, RevertRequest.Options.STRICT));
 
     assertThat(state()).isEqualTo(Map.of("k", "old"));
   }
@@ -210,7 +214,8 @@ final class RevertInPartsTest {
     var put = new Revision(fixture.put("k", "new"));
 
     for (Revision each : List.of(put, deletion)) {
-      var _ = run(new RevertRequest.OfCommit(KeyRanges.ALL, each, RevertRequest.Options.STRICT));
+      var _ =
+          run(new RevertRequest.OfCommit(KeyRanges.ALL, each, each, RevertRequest.Options.STRICT));
     }
 
     assertThat(state()).isEqualTo(Map.of("k", "old"));

@@ -7,14 +7,12 @@ import io.varve.checkpoint.CheckpointReader;
 import io.varve.checkpoint.RestoreSource;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
-import io.varve.model.api.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** An archive in a file, which is read only when it is restored. Thread-safe. */
@@ -55,17 +53,11 @@ public record ArchiveFile(Path file, CheckpointReader reader, BackupEncryption e
     }
     try (InputStream archive = Files.newInputStream(file)) {
       return new ArchiveStream(archive, Files.size(file), 0, reader, encryption).copyTo(database);
-    } catch (IOException e) {
-      throw unreadable(e);
-    } catch (UncheckedIOException e) {
-      throw unreadable(Objects.requireNonNull(e.getCause()));
+    } catch (IOException | UncheckedIOException e) {
+      throw StoreErrors.of(
+          ErrorCode.BACKUP_UNAVAILABLE,
+          "Cannot read the backup %s (%s). Check its disk, and that the user of Varve may read it."
+              .formatted(file, e instanceof UncheckedIOException ? e.getCause() : e));
     }
-  }
-
-  private StoreException unreadable(IOException e) {
-    return StoreErrors.of(
-        ErrorCode.BACKUP_UNAVAILABLE,
-        "Cannot read the backup %s (%s). Check its disk, and that the user of Varve may read it."
-            .formatted(file, e));
   }
 }

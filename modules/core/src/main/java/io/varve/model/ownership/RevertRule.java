@@ -16,28 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface RevertRule {
   /** The rule for keys without an owner. */
-  RevertRule DEFAULT =
-      new RevertRule() {
-        @Override
-        public KeyRanges bookkeeping() {
-          return KeyRanges.NONE;
-        }
-
-        @Override
-        public boolean isHeld(Key key, @Nullable Value value) {
-          return false;
-        }
-
-        @Override
-        public boolean isSame(Value one, Value other) {
-          return one.equals(other);
-        }
-
-        @Override
-        public Value restore(Value earlier, @Nullable Entry current) {
-          return earlier;
-        }
-      };
+  RevertRule DEFAULT = new RevertRule() {};
 
   /**
    * Throws if a revision that a user has named may belong to another store.
@@ -47,22 +26,30 @@ public interface RevertRule {
   default void requireOwnRevision(Revision named, Function<Key, @Nullable Entry> current) {}
 
   /** Returns the rows of the owner's bookkeeping, which a revert does not even read. */
-  KeyRanges bookkeeping();
+  default KeyRanges bookkeeping() {
+    return KeyRanges.NONE;
+  }
 
   /**
    * Whether the key belongs to a lease, given its value or its absence. A revert does not change
    * such a key, but counts it.
    */
-  boolean isHeld(Key key, @Nullable Value value);
+  default boolean isHeld(Key key, @Nullable Value value) {
+    return false;
+  }
 
   /** Whether two values of a key mean the same, so that a revert need not write. */
-  boolean isSame(Value one, Value other);
+  default boolean isSame(Value one, Value other) {
+    return one.equals(other);
+  }
 
   /**
    * Returns the value that a revert writes to restore {@code earlier}. {@code current} is null if
    * the key does not exist.
    */
-  Value restore(Value earlier, @Nullable Entry current);
+  default Value restore(Value earlier, @Nullable Entry current) {
+    return earlier;
+  }
 
   /**
    * Returns the check of one revert.

@@ -206,10 +206,8 @@ public final class GeneratedKeys {
     CommittedIdempotencyRecord stored = store.idempotency().find(idOf(named.record()));
     if (stored == null || stored.revision() != named.revision()) {
       // A stored record may also be named after the revision.
-      stored =
-          store
-              .idempotency()
-              .find(IdempotencyId.of("varve", "keys generated at " + named.revision()));
+      var id = IdempotencyId.of("varve", "keys generated at " + named.revision());
+      stored = store.idempotency().find(id);
     }
     ByteBuffer content = ByteBuffer.wrap(stored == null ? new byte[0] : stored.record().content());
     List<Key> keys = new ArrayList<>();

@@ -33,40 +33,13 @@ public record AdaptiveBatchSettings(
           Duration.ofSeconds(2));
 
   /**
-   * Throws {@link IllegalArgumentException} if a minimum exceeds its maximum, or another parameter
-   * is out of range.
-   */
-  public AdaptiveBatchSettings {
-    if (minChunk < 1 || maxChunk < minChunk || initialMax < initialMin || maxBytes < 1) {
-      throw new IllegalArgumentException(
-          "The chunk sizes of a bulk load must be positive, and each minimum at most its maximum.");
-    }
-    if (!maxDelay.isPositive()) {
-      throw new IllegalArgumentException(
-          "The maximum delay of a bulk load chunk must be positive.");
-    }
-  }
-
-  /**
    * The rule by which chunks grow and shrink.
    *
    * @param targetRsd relative standard deviation of the throughput up to which chunks grow; 0.08 is
    *     8 %
    * @param adjustUp fraction by which a chunk grows
-   * @param adjustDown fraction by which a chunk shrinks
-   * @param window chunks over which the deviation is taken
+   * @param adjustDown fraction by which a chunk shrinks; below 1
+   * @param window chunks over which the deviation is taken; 2 or more
    */
-  public record Feedback(double targetRsd, double adjustUp, double adjustDown, int window) {
-    /** Throws {@link IllegalArgumentException} if a parameter is out of range. */
-    public Feedback {
-      if (!(targetRsd >= 0) || !(adjustUp >= 0) || !(adjustDown >= 0) || adjustDown >= 1) {
-        throw new IllegalArgumentException(
-            "The ratios of a bulk load must be at least 0, and adjustDown below 1.");
-      }
-      if (window < 2) {
-        throw new IllegalArgumentException(
-            "The window of the bulk load statistics must have at least 2 chunks.");
-      }
-    }
-  }
+  public record Feedback(double targetRsd, double adjustUp, double adjustDown, int window) {}
 }

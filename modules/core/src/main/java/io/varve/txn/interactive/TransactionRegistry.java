@@ -199,8 +199,19 @@ public final class TransactionRegistry {
         options.isolation() != Isolation.READ_ONLY && admitOutcome(owner, isNumbered);
     String id = HexFormat.of().toHexDigits(random.nextLong());
     id += HexFormat.of().toHexDigits(random.nextLong());
-    TransactionOptions identified = options.withId(id);
-    Transaction transaction = beginInShare(owner, () -> transactions.begin(identified, point));
+    if (!places.tryAdd(owner)) {
+      int limit = transactions.limits().maxActive();
+      throw places.used() >= limit
+          ? TransactionErrors.tooManyTransactions(limit)
+          : TransactionErrors.tooManyTransactionsOfCaller(places.usedBy(owner));
+    }
+    Transaction transaction;
+    try {
+      transaction = transactions.begin(options.withId(id), point);
+    } catch (RuntimeException e) {
+      places.remove(owner);
+      throw e;
+    }
     TransactionRef ref = new TransactionRef(owner, id);
     OpenTransaction begun = new OpenTransaction(ref, transaction, clock.instant(), turn, needsSlot);
     open.put(ref, begun);
@@ -225,22 +236,6 @@ public final class TransactionRegistry {
       quota.requireCapacity(slots);
     }
     return !quota.hasCapacityBeside(requests, promised);
-  }
-
-  /** Counts a transaction of {@code owner}, if the owner has room and {@code begin} succeeds. */
-  private Transaction beginInShare(String owner, Supplier<Transaction> begin) {
-    if (!places.tryAdd(owner)) {
-      int limit = transactions.limits().maxActive();
-      throw places.used() >= limit
-          ? TransactionErrors.tooManyTransactions(limit)
-          : TransactionErrors.tooManyTransactionsOfCaller(places.usedBy(owner));
-    }
-    try {
-      return begin.get();
-    } catch (RuntimeException e) {
-      places.remove(owner);
-      throw e;
-    }
   }
 
   /**
@@ -399,13 +394,9 @@ public final class TransactionRegistry {
     boolean wrote = transaction.hasWrites();
     boolean durableWithCommit = store.durability() == Durability.SYNC_ON_COMMIT;
     Revision read = transaction.readRevision();
-    CommittedTransaction ahead =
-        new CommittedTransaction(
-            called.ref.id(),
-            read,
-            wrote,
-            durableWithCommit ? read : store.durable(),
-            transaction.pendingKeys());
+    Revision durable = durableWithCommit ? read : store.durable();
+    var ahead =
+        new CommittedTransaction(called.ref.id(), read, wrote, durable, transaction.pendingKeys());
     List<IdempotencyRecord> records = new ArrayList<>();
     if (wrote || !last.isInSlot()) { // a slot only keeps writes from being repeated
       records.addAll(last.records().apply(ahead));
@@ -445,15 +436,12 @@ public final class TransactionRegistry {
           null);
     }
     long read = content.getLong();
-    long durable = content.getLong();
+    long noted = content.getLong();
     boolean wrote = read == OF_COMMIT;
     Revision revision = new Revision(wrote ? stored.revision() : read);
+    Revision durable = noted == OF_COMMIT ? revision : new Revision(noted);
     return new CommittedTransaction(
-        id,
-        revision,
-        wrote,
-        durable == OF_COMMIT ? revision : new Revision(durable),
-        GeneratedKeys.storedWith(store, stored));
+        id, revision, wrote, durable, GeneratedKeys.storedWith(store, stored));
   }
 
   private static CommittedTransaction committed(TransactionStatus status) {

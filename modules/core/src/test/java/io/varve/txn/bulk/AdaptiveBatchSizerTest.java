@@ -1,7 +1,6 @@
 package io.varve.txn.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.offset;
 import static org.assertj.core.api.Assertions.within;
 
@@ -107,27 +106,6 @@ final class AdaptiveBatchSizerTest {
     batch.written(1, 0);
 
     assertThat(batch.report(0, Revision.ZERO).bestRate()).isFinite();
-  }
-
-  @Test
-  void settings_refuseInvalidValues() {
-    assertThatIllegalArgumentException()
-        .isThrownBy(
-            () -> new AdaptiveBatchSettings(0, 9, 1, 1, 1, new Feedback(0.1, 0.1, 0.1, 2), DELAY));
-    assertThatIllegalArgumentException()
-        .isThrownBy(
-            () -> new AdaptiveBatchSettings(9, 8, 1, 1, 1, new Feedback(0.1, 0.1, 0.1, 2), DELAY));
-    assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                new AdaptiveBatchSettings(
-                    1, 9, 1, 1, 1, new Feedback(Double.NaN, 0.1, 0.1, 2), DELAY));
-    assertThatIllegalArgumentException()
-        .isThrownBy(
-            () -> new AdaptiveBatchSettings(1, 9, 1, 1, 1, new Feedback(0.1, 0.1, 1, 2), DELAY));
-    assertThatIllegalArgumentException()
-        .isThrownBy(
-            () -> new AdaptiveBatchSettings(1, 9, 1, 1, 1, new Feedback(0.1, 0.1, 0.1, 1), DELAY));
   }
 
   @Test
