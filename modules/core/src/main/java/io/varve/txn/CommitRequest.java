@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param idempotencyRecords stored if and only if the writes are committed
  * @param buffer the reads and writes to check for conflicts; null if the writes depend on no read
  * @param snapshot the state that was read; null if and only if {@code buffer} is null
- * @param owner the {@linkplain OwnedRange#owner owner} of a range in whose name the commit is made,
- *     or null
- * @param precondition runs last under the commit lock, and throws to refuse the commit; or null
  * @param phases receives the times of the phases
  * @param reservation the priority of the transaction, released once the commit is ordered; or null
  */
@@ -28,16 +25,24 @@ record CommitRequest(
     Provenance provenance,
     @Nullable TransactionBuffer buffer,
     @Nullable Snapshot snapshot,
-    @Nullable String owner,
-    @Nullable Runnable precondition,
+    Owner owner,
     PhaseTimes phases,
     KeyReservations.@Nullable Reservation reservation) {
+  /**
+   * The owner of a range in whose name a commit is made.
+   *
+   * @param name the {@linkplain OwnedRange#owner owner}, or null for any other writer
+   * @param precondition runs last under the commit lock, and throws to refuse the commit; or null
+   */
+  record Owner(@Nullable String name, @Nullable Runnable precondition) {
+    static final Owner NONE = new Owner(null, null);
+  }
 
   /** Returns a commit of writes that depend on no read and overwrite existing values. */
   static CommitRequest blind(
       WriteSet writes, List<IdempotencyRecord> records, Provenance provenance) {
     return new CommitRequest(
-        writes, records, provenance, null, null, null, null, PhaseTimes.NONE, null);
+        writes, records, provenance, null, null, Owner.NONE, PhaseTimes.NONE, null);
   }
 
   /**
@@ -45,6 +50,6 @@ record CommitRequest(
    * expected.
    */
   boolean isContended() {
-    return buffer != null && owner == null;
+    return buffer != null && owner.name == null;
   }
 }

@@ -74,8 +74,7 @@ final class Committer implements AutoCloseable {
       MvccStore store,
       TransactionSettings settings,
       WriteAdmission admission,
-      LongSupplier nanoTime,
-      ReadTimeClock readClock) {
+      LongSupplier nanoTime) {
     this.store = store;
     this.commits = store.commits();
     this.detector = new ConflictDetector(commits);
@@ -84,8 +83,12 @@ final class Committer implements AutoCloseable {
     this.nanoTime = nanoTime;
     this.large = new LargeCommitLimiter(settings.stallTimeout());
     this.owners = new RangeOwners(store, admission);
-    this.readClock = readClock;
+    this.readClock = new ReadTimeClock(store.clock(), settings.commitTimeout());
     this.reservations = new KeyReservations(readClock, settings.stallTimeout());
+  }
+
+  ReadTimeClock readClock() {
+    return readClock;
   }
 
   KeyReservations reservations() {
@@ -233,7 +236,7 @@ final class Committer implements AutoCloseable {
     }
 
     void checkOwners() {
-      checkedOwners = owners.check(request.writes(), request.owner(), checkedOwners);
+      checkedOwners = owners.check(request.writes(), request.owner().name(), checkedOwners);
     }
 
     void lookUpPendingWrites() {
@@ -323,7 +326,7 @@ final class Committer implements AutoCloseable {
       if (blocker != null || !computeSums() || !precedesExpiries()) {
         return false;
       }
-      Runnable precondition = request.precondition();
+      Runnable precondition = request.owner().precondition();
       if (precondition != null) {
         precondition.run();
       }

@@ -19,6 +19,7 @@ import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.idempotency.CommittedIdempotencyRecord;
 import io.varve.mvcc.mirror.MirrorErrors;
 import io.varve.mvcc.read.Snapshot;
+import io.varve.txn.CommitRequest.Owner;
 import io.varve.txn.event.PhaseTimes;
 import io.varve.txn.options.TransactionLimits;
 import java.util.ArrayList;
@@ -250,11 +251,9 @@ public final class MirroredRangeManager {
       records.add(IdempotencyRecord.of(wholeId(mirror), MirrorPosition.FOREVER, new byte[0]));
     }
     var provenance = new Provenance(null, label, attribution);
-    String owner = OwnedRange.mirrorOwner(mirror);
-    Runnable isAt = () -> requireAt(mirror, before);
+    var owner = new Owner(OwnedRange.mirrorOwner(mirror), () -> requireAt(mirror, before));
     return committer.order(
-        new CommitRequest(
-            changes, records, provenance, null, null, owner, isAt, PhaseTimes.NONE, null));
+        new CommitRequest(changes, records, provenance, null, null, owner, PhaseTimes.NONE, null));
   }
 
   private void requireAt(String mirror, @Nullable MirrorPosition position) {

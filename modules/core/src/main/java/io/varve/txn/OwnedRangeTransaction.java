@@ -8,6 +8,7 @@ import io.varve.model.history.Attribution;
 import io.varve.model.history.ChangePage;
 import io.varve.model.history.Provenance;
 import io.varve.mvcc.read.Snapshot;
+import io.varve.txn.CommitRequest.Owner;
 import io.varve.txn.buffer.TransactionBuffer;
 import io.varve.txn.event.PhaseTimes;
 import java.util.List;
@@ -81,9 +82,10 @@ public final class OwnedRangeTransaction implements AutoCloseable {
     TransactionBuffer reads = new TransactionBuffer(host.limits(), true, _ -> {});
     reads.read(range);
     var provenance = new Provenance(null, label, attribution);
+    var asOwner = new Owner(owner, null);
     var request =
         new CommitRequest(
-            writes, List.of(), provenance, reads, snapshot, owner, null, PhaseTimes.NONE, null);
+            writes, List.of(), provenance, reads, snapshot, asOwner, PhaseTimes.NONE, null);
     return host.committer().order(request);
   }
 

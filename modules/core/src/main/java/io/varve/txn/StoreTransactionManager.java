@@ -78,8 +78,7 @@ public final class StoreTransactionManager implements AutoCloseable {
       TransactionListener listener) {
     this.store = store;
     this.settings = settings;
-    var readClock = new ReadTimeClock(store.clock(), settings.commitTimeout());
-    this.committer = new Committer(store, settings, admission, nanoTime, readClock);
+    this.committer = new Committer(store, settings, admission, nanoTime);
     var coordinator =
         new Coordinator(
             store,
@@ -94,7 +93,6 @@ public final class StoreTransactionManager implements AutoCloseable {
             settings.limits(),
             nanoTime,
             store,
-            readClock,
             committer,
             coordinator,
             new HotKeys(nanoTime),

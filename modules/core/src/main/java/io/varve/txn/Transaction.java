@@ -24,6 +24,7 @@ import io.varve.mvcc.coordination.CoordinationErrors;
 import io.varve.mvcc.coordination.JobId;
 import io.varve.mvcc.read.LatestVersionCheck;
 import io.varve.mvcc.read.Snapshot;
+import io.varve.txn.CommitRequest.Owner;
 import io.varve.txn.KeyReservations.Reservation;
 import io.varve.txn.append.GeneratedKeys;
 import io.varve.txn.buffer.OwnWritesScan;
@@ -459,12 +460,14 @@ public final class Transaction implements WriteView, AutoCloseable {
         dependOnWrittenKeysOnly();
       }
       phases = isTimed ? PhaseTimes.start(host.nanoTime()) : PhaseTimes.NONE;
-      String owner =
-          ownedWrites != null && ownedWrites.writes().equals(writes) ? ownedWrites.owner() : null;
+      Owner owner =
+          ownedWrites != null && ownedWrites.writes().equals(writes)
+              ? new Owner(ownedWrites.owner(), null)
+              : Owner.NONE;
       var provenance = new Provenance(options.id(), options.label(), attribution);
       var request =
           new CommitRequest(
-              writes, records, provenance, buffer, snapshot, owner, null, phases, reservation);
+              writes, records, provenance, buffer, snapshot, owner, phases, reservation);
       return host.committer().commit(request, this::coordinationRows);
     }
     if (buffer.hasWrites()) { // deletes of missing keys conflict as writes do

@@ -14,7 +14,6 @@ record TransactionHost(
     TransactionLimits limits,
     LongSupplier nanoTime,
     MvccStore store,
-    ReadTimeClock readClock,
     Committer committer,
     Coordinator coordinator,
     HotKeys hotKeys,
@@ -27,7 +26,7 @@ record TransactionHost(
    */
   Snapshot open(ReadPoint point) {
     return switch (point) {
-      case ReadPoint.Latest _ -> readClock.snapshotNow(store::snapshot);
+      case ReadPoint.Latest _ -> committer.readClock().snapshotNow(store::snapshot);
       case ReadPoint.Stored _ -> store.snapshot();
       case ReadPoint.AtRevision at ->
           store.snapshotEvenIfPruned(at.revision()).asOf(at.readTimeMs());
@@ -40,7 +39,7 @@ record TransactionHost(
 
   /** Opens the present state after all ordered commits; see {@link MvccStore#snapshotOfOrdered}. */
   Snapshot openOrdered() {
-    return readClock.snapshotNow(store::snapshotOfOrdered);
+    return committer.readClock().snapshotNow(store::snapshotOfOrdered);
   }
 
   /** Reports that a transaction begins, and returns whether to time its commit. */

@@ -49,13 +49,7 @@ final class RangeOwnersTest {
   void commit_isRefusedIfARangeWasAttachedSinceItsAdmission() {
     try (var fixture = new TransactionFixture(directory, Durability.SYNC_ON_COMMIT);
         var committer =
-            new Committer(
-                fixture.store,
-                TransactionFixture.SETTINGS,
-                admission,
-                () -> 0,
-                new ReadTimeClock(
-                    fixture.store.clock(), TransactionFixture.SETTINGS.commitTimeout()))) {
+            new Committer(fixture.store, TransactionFixture.SETTINGS, admission, () -> 0)) {
       AtomicInteger clockReads = new AtomicInteger();
       PhaseTimes phases =
           PhaseTimes.start(
@@ -67,7 +61,14 @@ final class RangeOwnersTest {
               });
       var request =
           new CommitRequest(
-              WRITES, List.of(), Provenance.NONE, null, null, null, null, phases, null);
+              WRITES,
+              List.of(),
+              Provenance.NONE,
+              null,
+              null,
+              CommitRequest.Owner.NONE,
+              phases,
+              null);
 
       StoreFailure.expect(ErrorCode.RANGE_IS_MIRRORED, () -> committer.order(request));
       assertThat(fixture.get("r/k")).isNull();
