@@ -4,6 +4,7 @@ import io.varve.log.Commit;
 import io.varve.log.LogRecord;
 import io.varve.log.codec.BatchCodec;
 import io.varve.log.codec.PackedWrites;
+import io.varve.log.codec.RecordListCodec;
 import io.varve.log.file.LogFile;
 import io.varve.log.file.LogFiles;
 import io.varve.model.Invariant;
@@ -79,19 +80,16 @@ final class SegmentWriter {
     return failure;
   }
 
-  /** Whether any thread may write the records: they are short, and fit the current segment. */
-  private synchronized boolean isShort(List<? extends LogRecord> records) {
-    return BatchCodec.batchBytes(bytes(records)) + EMPTY_PAGE.length
-            <= LogFile.MAX_UNINTERRUPTIBLE_BYTES
-        && fitting(records, 0) == records.size();
-  }
-
   /**
-   * Writes records in the thread of the caller if they are short. Returns whether the records were
-   * written.
+   * Writes records in the thread of the caller if they are short and fit the current segment.
+   * Returns whether the records were written.
    */
   synchronized boolean writeIfShort(List<? extends LogRecord> records) throws IOException {
-    if (isClosed || failure != null || !isShort(records)) {
+    if (isClosed
+        || failure != null
+        || fitting(records, 0) < records.size()
+        || BatchCodec.batchBytes(RecordListCodec.size(records)) + EMPTY_PAGE.length
+            > LogFile.MAX_UNINTERRUPTIBLE_BYTES) {
       return false;
     }
     write(records);
@@ -147,16 +145,8 @@ final class SegmentWriter {
     return logged.writes() instanceof PackedWrites;
   }
 
-  private static long bytes(List<? extends LogRecord> records) {
-    long bytes = 0;
-    for (int i = 0; i < records.size(); i++) {
-      bytes += BatchCodec.recordBytes(records.get(i));
-    }
-    return bytes;
-  }
-
   private void writeBatch(List<? extends LogRecord> records, int kind) throws IOException {
-    int bytes = Math.toIntExact(BatchCodec.batchBytes(bytes(records)));
+    int bytes = Math.toIntExact(BatchCodec.batchBytes(RecordListCodec.size(records)));
     long position = segment.end();
     long nonce = segment.header().nonce();
     if (records.size() == 1
