@@ -126,7 +126,12 @@ final class RocksDbOptionsFactory {
     // because durations are measured above this layer.
     this.statistics = handles.own(new Statistics(EnumSet.allOf(HistogramType.class)));
     statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
-    this.cache = newBlockCache();
+    boolean strictCapacity = false; // a read must not fail because the cache is full
+    double highPriorityShare = 0.8; // for index blocks, so that scans do not evict them
+    int shardBits = -1; // chosen by RocksDB
+    this.cache =
+        handles.own(
+            new LRUCache(settings.blockCacheBytes(), shardBits, strictCapacity, highPriorityShare));
     this.filter = handles.own(new BloomFilter(FILTER_BITS_PER_KEY));
     this.deletions =
         handles.own(
@@ -181,18 +186,6 @@ final class RocksDbOptionsFactory {
 
   Cache blockCache() {
     return cache;
-  }
-
-  private Cache newBlockCache() {
-    boolean strictCapacity = false; // a read must not fail because the cache is full
-    double highPriorityShare = 0.8; // for index blocks, so that scans do not evict them
-    int shardBitsChosenByRocksDb = -1;
-    return handles.own(
-        new LRUCache(
-            settings.blockCacheBytes(),
-            shardBitsChosenByRocksDb,
-            strictCapacity,
-            highPriorityShare));
   }
 
   DBOptions database(boolean createMissing) {
