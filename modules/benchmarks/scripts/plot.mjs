@@ -1,7 +1,5 @@
-// Draws throughput against threads, one line per system, from what `compare --threads … --json` wrote,
-// or throughput and processor time, one bar per server, from what `servers --csv` wrote.
+// Draws throughput and processor time, one bar per server, from what `servers --csv` wrote.
 //
-//   node plot.mjs RESULT.json OUT.svg [workload]
 //   node plot.mjs RESULT.csv OUT.svg
 //
 // The background is transparent, and all colours lie midway between black and white, so that the
@@ -26,88 +24,6 @@ const CONFIG = {
   legend: { labelColor: TEXT, titleColor: TEXT, symbolOpacity: 1 },
   header: { labelColor: TEXT, labelFontSize: 12, labelFontWeight: "bold" },
 };
-
-class UsageError extends Error {}
-
-function threadCounts(comparison) {
-  return [...new Set(comparison.rows.map((row) => row.threads))].sort((a, b) => a - b);
-}
-
-/** The workload asked for, or the first that was measured at several numbers of threads. */
-function choose(report, label) {
-  const drawable = [...new Set(report.summary.map((row) => row.workload))]
-    .map((workload) => ({ workload, rows: report.summary.filter((row) => row.workload === workload) }))
-    .filter((comparison) => threadCounts(comparison).length > 1);
-  const chosen = label ? drawable.find((comparison) => comparison.workload === label) : drawable[0];
-  if (!chosen) {
-    const there = drawable.map((comparison) => comparison.workload).join(", ") || "none";
-    throw new UsageError(
-      `There is nothing to draw${label ? ` for ${label}` : ""}. ` +
-        `Measure it with compare --threads 1,2,4,8. Workloads with several thread counts: ${there}.`,
-    );
-  }
-  return chosen;
-}
-
-function points(comparison) {
-  return comparison.rows.map((row) => ({
-    system: row.contender,
-    threads: row.threads,
-    median: row.per_second,
-    min: row.min_per_second,
-    max: row.max_per_second,
-  }));
-}
-
-function specification(report, comparison) {
-  const systems = [...new Set(comparison.rows.map((row) => row.contender))];
-  const colour = {
-    field: "system",
-    type: "nominal",
-    scale: { domain: systems, range: systems.map((system) => COLOURS[system] ?? TEXT) },
-    legend: { title: "System" },
-  };
-  const threads = {
-    field: "threads",
-    type: "quantitative",
-    title: "Threads",
-    scale: { type: "log", base: 2 },
-    axis: { values: threadCounts(comparison), format: "d" },
-  };
-  const perSecond = (field) => ({
-    field,
-    type: "quantitative",
-    title: "Committed transactions per second",
-    axis: { format: "~s" },
-  });
-  const { machine } = report;
-  return {
-    width: 560,
-    height: 320,
-    background: null,
-    title: {
-      text: `${comparison.workload}: throughput against threads`,
-      subtitle: [
-        `Median of ${comparison.rows[0].rounds} rounds of ${Math.round(comparison.rows[0].seconds)} s; bars from least to most`,
-        `${machine.cpu}, ${machine.cores} cores; RocksDB ${machine.rocksDb}; ` +
-          `commit ${machine.commit.slice(0, 7)}; ${report.date.slice(0, 10)}`,
-      ],
-      anchor: "start",
-    },
-    data: { values: points(comparison) },
-    layer: [
-      {
-        mark: { type: "rule", strokeWidth: 1.5, opacity: 0.6 },
-        encoding: { x: threads, y: perSecond("min"), y2: { field: "max" }, color: colour },
-      },
-      {
-        mark: { type: "line", strokeWidth: 2.5, point: { size: 55, filled: true } },
-        encoding: { x: threads, y: perSecond("median"), color: colour },
-      },
-    ],
-    config: CONFIG,
-  };
-}
 
 /** A column with a panel for each load. Whiskers, if any, go from the field `low` to the field `high`. */
 function serverPanels(title, field, { low, high = field, hasLabels }) {
@@ -178,22 +94,10 @@ async function draw(specified) {
   }
 }
 
-async function main(input, output, label) {
-  if (!input || !output) {
-    throw new UsageError("Usage: node plot.mjs RESULT.json OUT.svg [workload], or RESULT.csv OUT.svg");
-  }
-  const text = await readFile(input, "utf8");
-  const report = input.endsWith(".csv") ? null : JSON.parse(text);
-  const specified = report ? specification(report, choose(report, label)) : serverSpecification(text);
-  await writeFile(output, `${await draw(specified)}\n`);
-}
-
-try {
-  await main(...process.argv.slice(2));
-} catch (e) {
-  if (!(e instanceof UsageError)) {
-    throw e;
-  }
-  console.error(e.message);
+const [input, output] = process.argv.slice(2);
+if (output) {
+  await writeFile(output, `${await draw(serverSpecification(await readFile(input, "utf8")))}\n`);
+} else {
+  console.error("Usage: node plot.mjs RESULT.csv OUT.svg");
   process.exitCode = 2;
 }

@@ -1,16 +1,15 @@
 package io.varve.bench;
 
 import io.varve.bench.compare.CompareCommand;
+import io.varve.bench.compare.WorkerCommand;
 import io.varve.bench.etcd.EtcdCommand;
 import io.varve.bench.evm.EvmCommand;
-import io.varve.bench.servers.ClientsCommand;
 import io.varve.bench.servers.LoadCommand;
 import io.varve.bench.servers.ServersCommand;
 import io.varve.bench.servers.YcsbCommand;
 import io.varve.bench.tuning.AdaptiveBatchBenchmark;
 import io.varve.bench.tuning.OverwriteBenchmark;
 import io.varve.bench.tuning.TuningCommand;
-import io.varve.bench.worker.WorkerCommand;
 import picocli.CommandLine;
 
 /** The main class of {@code benchmarks.jar}. */
@@ -18,7 +17,6 @@ import picocli.CommandLine;
     name = "benchmarks.jar",
     subcommands = {
       AdaptiveBatchBenchmark.class,
-      ClientsCommand.class,
       CompareCommand.class,
       EtcdCommand.class,
       EvmCommand.class,

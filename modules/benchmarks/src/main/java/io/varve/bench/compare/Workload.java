@@ -8,52 +8,31 @@ import java.util.List;
 /** The work of {@code compare}. */
 enum Workload {
   /** Adds 1 to one of a million keys, log off. */
-  RMW_WAL_OFF("rmw-wal-off", Shape.INCREMENTS, Durability.FLUSH_ONLY),
+  RMW_WAL_OFF("rmw-wal-off", Durability.FLUSH_ONLY),
   /** The same with a log that no commit waits for. */
-  RMW_WAL_ON("rmw-wal-on", Shape.INCREMENTS, Durability.SYNC_ON_INTERVAL),
+  RMW_WAL_ON("rmw-wal-on", Durability.SYNC_ON_INTERVAL),
   /** The same with a log that is synced before a commit is acknowledged. */
-  RMW_SYNC("rmw-sync", Shape.INCREMENTS, Durability.SYNC_ON_COMMIT),
+  RMW_SYNC("rmw-sync", Durability.SYNC_ON_COMMIT),
   /** Four fifths of the increments go to five keys. */
-  HOT("hot", Shape.INCREMENTS, Durability.FLUSH_ONLY),
+  HOT("hot", Durability.FLUSH_ONLY),
   /** 100 000 entries in rising order, into new stores. */
-  BULK_WAL_OFF("bulk-wal-off", Shape.BULK, Durability.FLUSH_ONLY),
+  BULK_WAL_OFF("bulk-wal-off", Durability.FLUSH_ONLY),
   /** The same with the log on. */
-  BULK_WAL_ON("bulk-wal-on", Shape.BULK, Durability.SYNC_ON_INTERVAL),
+  BULK_WAL_ON("bulk-wal-on", Durability.SYNC_ON_INTERVAL),
   /** Five million entries in no order, into a new store, until compaction has come to rest. */
-  LOAD("load", Shape.LOAD, Durability.SYNC_ON_INTERVAL),
+  LOAD("load", Durability.SYNC_ON_INTERVAL),
   /** As many entries into a store that has five million; half of them are overwrites. */
-  LOAD_FULL("load-full", Shape.LOAD, Durability.SYNC_ON_INTERVAL),
+  LOAD_FULL("load-full", Durability.SYNC_ON_INTERVAL),
   /** 100 synced commits of 10 000 hashed keys, half of them overwrites, into a new store. */
-  BLOCKS("blocks", Shape.BLOCKS, Durability.SYNC_ON_COMMIT),
-  /** Kills a store in the middle of its work and counts what it holds. */
-  DURABILITY("durability", Shape.DURABILITY, Durability.SYNC_ON_COMMIT);
+  BLOCKS("blocks", Durability.SYNC_ON_COMMIT);
 
-  /** What a round is. */
-  enum Shape {
-    /** Transactions for some seconds on a store that stays. */
-    INCREMENTS,
-    /** Entries in rising order into new stores, for some seconds. */
-    BULK,
-    /** Entries in no order into one store. */
-    LOAD,
-    /** Atomic commits into one new store. */
-    BLOCKS,
-    /** No round: a check. */
-    DURABILITY
-  }
-
-  static final int KEYS = 1_000_000;
-  static final int BULK_ENTRIES = 100_000;
   static final int LOAD_ENTRIES = 5_000_000;
-  static final int BLOCK_COUNT = 100;
 
   final String label;
-  final Shape shape;
   final Durability durability;
 
-  Workload(String label, Shape shape, Durability durability) {
+  Workload(String label, Durability durability) {
     this.label = label;
-    this.shape = shape;
     this.durability = durability;
   }
 
@@ -65,13 +44,15 @@ enum Workload {
       case RMW_SYNC -> kind == ContenderKind.VARVE ? List.of(64) : List.of(8, 32, 64);
       case HOT -> List.of(8);
       case BULK_WAL_OFF, BULK_WAL_ON, LOAD, LOAD_FULL, BLOCKS -> List.of(1);
-      case DURABILITY -> List.of(8);
     };
   }
 
-  /** How many rounds count, unless the command line says so. */
-  int defaultRounds() {
-    return shape == Shape.LOAD ? 3 : 5;
+  boolean isIncrements() {
+    return this == RMW_WAL_OFF || this == RMW_WAL_ON || this == RMW_SYNC || this == HOT;
+  }
+
+  boolean isLoad() {
+    return this == LOAD || this == LOAD_FULL;
   }
 
   static Workload of(String label) {

@@ -1,6 +1,5 @@
 package io.varve.bench.measure;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,33 +39,15 @@ public record ProcessTree(long pid) {
     Programs.run("bash", "-c", "kill " + signal + pids + " || ! kill -0 " + pid);
   }
 
-  /** Returns the processor time of the main thread of a JVM, the only one that is named "java". */
-  public double mainThreadSeconds() {
-    File[] threads = PROC.resolve(pid + "/task").toFile().listFiles();
-    return threads == null
-        ? Double.NaN
-        : Stream.of(threads)
-                .map(thread -> "task/" + thread.getName())
-                .filter(thread -> read(pid, thread + "/comm").strip().equals("java"))
-                .mapToLong(thread -> Long.parseLong(read(pid, thread + "/schedstat").split(" ")[0]))
-                .sum()
-            / 1e9;
-  }
-
-  /** Returns the user and system time of the root alone, or NaN if it is unknown. */
-  public double ownCpuSeconds() {
-    return ProcessHandle.of(pid)
-        .flatMap(process -> process.info().totalCpuDuration())
-        .map(duration -> duration.toNanos() / 1e9)
-        .orElse(Double.NaN);
-  }
-
   /** Returns user and system time, including that of children that have ended. */
   public double cpuSeconds() {
     if (Files.exists(PROC.resolve(pid + "/stat"))) {
       return processes().stream().mapToLong(ProcessTree::ticks).sum() / TICKS_PER_SECOND;
     }
-    return ownCpuSeconds();
+    return ProcessHandle.of(pid)
+        .flatMap(process -> process.info().totalCpuDuration())
+        .map(duration -> duration.toNanos() / 1e9)
+        .orElse(Double.NaN);
   }
 
   private static long ticks(ProcessHandle process) {

@@ -15,10 +15,23 @@ public final class Round {
   private final Map<Figure, Double> figures = new EnumMap<>(Figure.class);
   private @Nullable Histogram pooledNanos;
 
+  /** A round without its latencies, as JSON between processes. */
+  public record Figures(int threads, double operations, Map<Figure, Double> figures) {
+    public Round toRound() {
+      Round round = new Round(threads, operations, Double.NaN);
+      round.figures.putAll(figures);
+      return round;
+    }
+  }
+
   public Round(int threads, double operations, double seconds) {
     this.threads = threads;
     this.operations = operations;
     with(Figure.SECONDS, seconds).with(Figure.PER_SECOND, operations / seconds);
+  }
+
+  public Figures toFigures() {
+    return new Figures(threads, operations, figures);
   }
 
   public int threads() {

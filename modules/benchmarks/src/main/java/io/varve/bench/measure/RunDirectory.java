@@ -11,12 +11,10 @@ public final class RunDirectory {
   private static final int DELETE_PASSES = 10;
 
   private final Path path;
-  private final DiskWrites disk;
   private int stores;
 
-  private RunDirectory(Path path) throws IOException {
+  private RunDirectory(Path path) {
     this.path = path;
-    this.disk = new DiskWrites(path);
   }
 
   /** Makes one in {@code parent}. */
@@ -35,16 +33,6 @@ public final class RunDirectory {
   /** A directory that is not there yet. */
   public Path next() {
     return path.resolve(Integer.toString(++stores));
-  }
-
-  /** The disk that the stores are on. */
-  public DiskWrites disk() {
-    return disk;
-  }
-
-  /** What file system the stores are on. */
-  String fileSystem() throws IOException {
-    return Files.getFileStore(path).type();
   }
 
   public static void delete(Path directory) throws IOException {

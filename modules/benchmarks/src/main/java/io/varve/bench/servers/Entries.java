@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
  */
 final class Entries {
   static final int KEY_BYTES = 12;
+  static final int ACCOUNTS = 20_000;
 
   private static final int POOL_BYTES = 1 << 16;
 
@@ -33,10 +34,11 @@ final class Entries {
     this.pool = Base64.getUrlEncoder().encodeToString(random);
   }
 
-  /** Returns every key with a value. */
+  /** Returns every key with a value, and the accounts. */
   Map<String, String> all() {
     Map<String, String> all = new TreeMap<>();
     keys.forEach(key -> all.put(key, randomValue(key)));
+    IntStream.range(0, ACCOUNTS).forEach(i -> all.put("acct" + i, "1000"));
     return all;
   }
 

@@ -3,7 +3,7 @@ package io.varve.bench.servers;
 import io.varve.bench.measure.Benchmark;
 import io.varve.bench.measure.CallLoop;
 import io.varve.bench.measure.Figure;
-import io.varve.bench.measure.MachineInfo;
+import io.varve.bench.measure.Programs;
 import io.varve.bench.measure.Results;
 import io.varve.bench.measure.Round;
 import io.varve.bench.measure.RunDirectory;
@@ -111,7 +111,8 @@ abstract class ServerBenchmark extends Benchmark {
         "The directory of " + csv + " does not exist.");
     Map<String, Object> common = new TreeMap<>(checkOptions());
     common.put("time", Instant.now().truncatedTo(ChronoUnit.MILLIS));
-    common.put("processor", MachineInfo.processor());
+    common.put(
+        "processor", Programs.run("sed", "-n", "/^model name/{s/.*: //p;q}", "/proc/cpuinfo"));
     common.put("cores", Runtime.getRuntime().availableProcessors());
     specs = specs.stream().map(each -> programs == null ? each : each.locatedIn(programs)).toList();
     directory = RunDirectory.in(parent);
@@ -229,15 +230,13 @@ abstract class ServerBenchmark extends Benchmark {
     }
     double cpuBefore = server.tree().cpuSeconds();
     CallLoop.Result calls = call(server, load, length);
-    return toRound(calls)
+    return calls
+        .toRound()
+        .withPooledLatencies(calls.latencies())
         .withCpu(Figure.SERVER_CPU_US, server.tree().cpuSeconds() - cpuBefore)
         .withCpu(Figure.CLIENT_CPU_US, calls.cpuSeconds())
         .with(Figure.RESIDENT_MIB, server.tree().residentMib())
         .with(Figure.ERRORS, calls.errors());
-  }
-
-  Round toRound(CallLoop.Result calls) {
-    return calls.toRound().withPooledLatencies(calls.latencies());
   }
 
   private CallLoop.Result call(Server server, Load load, double length) throws IOException {

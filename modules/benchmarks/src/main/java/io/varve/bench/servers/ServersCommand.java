@@ -1,11 +1,11 @@
 package io.varve.bench.servers;
 
-import io.varve.bench.measure.CallLoop;
 import io.varve.bench.measure.Figure;
 import io.varve.bench.measure.Round;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleSupplier;
@@ -13,11 +13,12 @@ import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code servers}: starts servers and measures their puts and gets in turns. */
+/** The command {@code servers}: starts servers and measures their calls in turns. */
 @Command(
     name = "servers",
+    aliases = "clients",
     description = {
-      "Compares servers at single puts and gets over loopback, in alternating rounds.",
+      "Compares servers at single calls over loopback, in alternating rounds.",
       "Each server is called through its Java client: VarveClient, JDBC, Lettuce or jetcd.",
       "One server runs at a time; the others are suspended, or idle if they are clusters.",
       "A bad response or a change of leader ends the run."
@@ -39,10 +40,10 @@ public final class ServersCommand extends ServerBenchmark {
       names = "--workloads",
       split = ",",
       defaultValue = "put,get",
-      description = "put, get or both.")
+      description = "Any of put, get, transfer, pay and jobs.")
   private List<LoadWorkload> workloads = List.of();
 
-  @Option(names = "--starts", description = "Timed starts of each Varve, after the rounds.")
+  @Option(names = "--starts", description = "Timed starts of each Varve, after rounds with puts.")
   private int starts = 3;
 
   @Option(names = "--first-seconds", description = "Length of the puts that follow a timed start.")
@@ -53,6 +54,11 @@ public final class ServersCommand extends ServerBenchmark {
 
   @Option(names = "--value-bytes", description = "Length of values.")
   private int valueBytes = 100;
+
+  @Option(names = "--secure", description = "Use TLS, and a token or a password.")
+  private boolean isSecure;
+
+  private final Map<Server, JobRounds> jobs = new HashMap<>();
 
   ServersCommand() {
     seconds = 5;
@@ -70,18 +76,39 @@ public final class ServersCommand extends ServerBenchmark {
     require(
         nodes == 1 || specs.stream().allMatch(spec -> spec.kind().canFormCluster()),
         "Only Varve and etcd can have several --nodes.");
+    boolean pays = workloads.contains(LoadWorkload.PAY);
+    if (isSecure || pays || workloads.contains(LoadWorkload.JOBS)) {
+      requireVarveOrPostgresql("--secure, pay and jobs work only with Varve and PostgreSQL.");
+    }
+    require(!isSecure || nodes == 1, "--secure works only with single servers.");
     require(
-        starts == 0 || workloads.contains(LoadWorkload.PUT),
-        "Timed starts are compared with warm puts. Add put to --workloads, or set --starts 0.");
+        !pays || !workloads.contains(LoadWorkload.TRANSFER),
+        "Run pay without transfer, whose isolation level would slow down PostgreSQL's UPDATE.");
     return Map.of(
-        "nodes", nodes, "follower", callsFollower, "keys", keys, "value_bytes", valueBytes);
+        "nodes",
+        nodes,
+        "follower",
+        callsFollower,
+        "keys",
+        keys,
+        "value_bytes",
+        valueBytes,
+        "secure",
+        isSecure);
   }
 
   @Override
   void measure() throws Exception {
     Entries entries = new Entries(keys, valueBytes);
+    credentials = isSecure ? Credentials.create(directory.next()) : null;
     interleave(
-        start(server -> server.client().preload(entries.all())),
+        start(
+            server -> {
+              if (workloads.contains(LoadWorkload.TRANSFER)) {
+                server.client().makeSerializable();
+              }
+              server.client().preload(entries.all());
+            }),
         loads(workloads, (workload, server) -> workload.callOf(server.client(), entries)));
     stopServers();
     // The starts come last, when the code of the client is warm.
@@ -91,7 +118,7 @@ public final class ServersCommand extends ServerBenchmark {
             Collections.max(threads),
             0,
             server -> LoadWorkload.PUT.callOf(server.client(), entries));
-    for (int round = 0; round < starts; round++) {
+    for (int round = 0; round < starts && workloads.contains(LoadWorkload.PUT); round++) {
       for (ServerSpec varve : specs.stream().filter(each -> each.kind().isJava()).toList()) {
         results.add(puts.name(), varve.name(), measureStart(varve, puts));
       }
@@ -116,7 +143,8 @@ public final class ServersCommand extends ServerBenchmark {
 
   @Override
   Server launch(ServerSpec server) throws IOException {
-    Server launched = new Server(server, nodes, directory.next(), null, UnaryOperator.identity());
+    Server launched =
+        new Server(server, nodes, directory.next(), credentials, UnaryOperator.identity());
     launched.callsFollower = callsFollower;
     return launched;
   }
@@ -130,21 +158,39 @@ public final class ServersCommand extends ServerBenchmark {
                 .mapToDouble(other -> other.tree().cpuSeconds())
                 .sum();
     double idleBefore = ofOthers.getAsDouble();
-    Round round = super.run(server, load, before, length);
+    Round round =
+        load.name().equals(LoadWorkload.JOBS.toString())
+            ? runJobs(server, load, before, length)
+            : super.run(server, load, before, length);
     server.requireSameLeader();
     return nodes == 1
         ? round
         : round.with(Figure.IDLE_CORES, (ofOthers.getAsDouble() - idleBefore) / (before + length));
   }
 
-  /** Its latencies are the medians of the rounds, like its other figures. */
-  @Override
-  Round toRound(CallLoop.Result calls) {
-    return calls.toRound();
+  private Round runJobs(Server server, Load load, double before, double length) throws Exception {
+    JobRounds.Measurement measurement =
+        call -> {
+          if (before > 0) {
+            server.awaitQuiet(); // or the round would pay for the filling of the queue
+          }
+          return super.run(
+              server, new Load(load.name(), load.threads(), 0, _ -> call), before, length);
+        };
+    return jobs.computeIfAbsent(server, _ -> new JobRounds())
+        .run(
+            () -> (JobQueue) StoreClient.connect(server, 1),
+            load.threads(),
+            before + length,
+            measurement);
   }
 
+  /** A queue may run empty, and a serializable connection may refuse a put. Both are counted. */
   @Override
   void failed(Server server, String what) throws IOException {
-    throw server.failure(what);
+    if (!workloads.contains(LoadWorkload.JOBS) && !workloads.contains(LoadWorkload.TRANSFER)) {
+      throw server.failure(what);
+    }
+    super.failed(server, what);
   }
 }

@@ -1,6 +1,5 @@
 package io.varve.bench.stores;
 
-import java.util.Map;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +21,6 @@ public interface BulkContender extends AutoCloseable {
 
   /** Waits until no compaction runs or is due. Four files at level 0 make a compaction due. */
   void settle() throws Exception;
-
-  /** What it is and how it is set, for the report. */
-  Map<String, String> settings();
 
   @Override
   void close();

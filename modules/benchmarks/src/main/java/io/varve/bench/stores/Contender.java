@@ -1,6 +1,5 @@
 package io.varve.bench.stores;
 
-import java.util.Map;
 
 /** A store in a comparison of transactions. Thread-safe but for opening, loading and closing. */
 public interface Contender extends AutoCloseable {
@@ -10,17 +9,14 @@ public interface Contender extends AutoCloseable {
    */
   long CACHE_BYTES = 512L << 20;
 
-  /** Writes counters of zero at keys {@code from} to {@code to - 1}, and brings them to disk. */
-  void load(int from, int to) throws Exception;
+  /** Writes counters of zero at the keys 0 to {@code keys - 1}, and brings them to disk. */
+  void load(int keys) throws Exception;
 
   /** Adds one to the counter in the value of a key, and commits; how often it had to start over. */
   int increment(int key) throws Exception;
 
-  /** The sum of all counters of keys 0 to {@code keys - 1}, which are all there is. */
-  long sum(int keys) throws Exception;
-
-  /** What it is and how it is set, for the report. */
-  Map<String, String> settings();
+  /** Returns the sum of all counters. */
+  long sum() throws Exception;
 
   @Override
   void close();

@@ -3,19 +3,14 @@ package io.varve.bench.stores;
 import io.varve.model.api.Durability;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 
 /** The stores that can be compared. */
 public enum ContenderKind {
   /** Varve, without its HTTP layer. */
-  VARVE("varve"),
+  VARVE,
   /** RocksDB: with optimistic transactions, or plain where a workload has no transactions. */
-  ROCKSDB("rocksdb");
-
-  public final String label;
-
-  ContenderKind(String label) {
-    this.label = label;
-  }
+  ROCKSDB;
 
   /** Opens a store for transactions in {@code directory}, and makes one where there is none. */
   public Contender open(Path directory, Durability durability) throws Exception {
@@ -37,6 +32,6 @@ public enum ContenderKind {
 
   @Override
   public String toString() {
-    return label;
+    return name().toLowerCase(Locale.ROOT);
   }
 }

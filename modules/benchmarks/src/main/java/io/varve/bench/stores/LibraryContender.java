@@ -6,7 +6,6 @@ import io.varve.embedded.TunedVarve;
 import io.varve.embedded.Varve;
 import io.varve.model.api.Durability;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -14,11 +13,9 @@ import org.jspecify.annotations.Nullable;
 /** Varve through the public API of its library, with the default options but for durability. */
 final class LibraryContender implements BulkContender {
   private final Varve varve;
-  private final Durability durability;
 
   LibraryContender(Path directory, Durability durability) {
     this.varve = Varve.open(directory, Options.defaults().withDurability(durability));
-    this.durability = durability;
   }
 
   @Override
@@ -62,11 +59,6 @@ final class LibraryContender implements BulkContender {
         || TunedVarve.engineOf(varve).store().status().engine().compactions().running() > 0) {
       Thread.sleep(POLL_MS);
     }
-  }
-
-  @Override
-  public Map<String, String> settings() {
-    return Map.of("version", "Varve", "options", "Options.defaults(), " + durability);
   }
 
   @Override

@@ -4,7 +4,6 @@ import io.varve.model.api.Durability;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
@@ -96,13 +95,6 @@ final class PlainRocksDbContender implements BulkContender {
         || db.getLongProperty("rocksdb.num-running-compactions") != 0) {
       Thread.sleep(POLL_MS);
     }
-  }
-
-  @Override
-  public Map<String, String> settings() {
-    Map<String, String> settings = options.describe();
-    settings.put("writes", "sorted WriteBatch; " + BATCH_ENTRIES + " entries each in a load");
-    return settings;
   }
 
   @Override

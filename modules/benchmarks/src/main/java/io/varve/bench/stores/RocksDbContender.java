@@ -2,7 +2,6 @@ package io.varve.bench.stores;
 
 import io.varve.model.api.Durability;
 import java.nio.file.Path;
-import java.util.Map;
 import org.rocksdb.OptimisticTransactionDB;
 import org.rocksdb.OptimisticTransactionOptions;
 import org.rocksdb.ReadOptions;
@@ -58,16 +57,15 @@ final class RocksDbContender implements Contender {
   }
 
   @Override
-  public void load(int from, int to) throws RocksDBException {
+  public void load(int keys) throws RocksDBException {
     try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true)) {
-      PlainRocksDbContender.load(
-          db, unlogged, to - from, i -> Dataset.key(from + i), i -> Dataset.counter(from + i));
+      PlainRocksDbContender.load(db, unlogged, keys, Dataset::key, Dataset::counter);
     }
     db.compactRange(); // flushes first
   }
 
   @Override
-  public long sum(int keys) throws RocksDBException {
+  public long sum() throws RocksDBException {
     long sum = 0;
     try (RocksIterator cursor = db.newIterator(read)) {
       for (cursor.seekToFirst(); cursor.isValid(); cursor.next()) {
@@ -76,14 +74,6 @@ final class RocksDbContender implements Contender {
       cursor.status();
     }
     return sum;
-  }
-
-  @Override
-  public Map<String, String> settings() {
-    Map<String, String> settings = options.describe();
-    settings.put("transactions", "OptimisticTransactionDB, getForUpdate with a snapshot");
-    settings.put("memtableFilter", "whole keys, 2 % of the write buffer");
-    return settings;
   }
 
   @Override

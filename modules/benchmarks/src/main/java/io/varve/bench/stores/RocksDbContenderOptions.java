@@ -2,8 +2,6 @@ package io.varve.bench.stores;
 
 import io.varve.model.api.Durability;
 import io.varve.storage.rocksdb.RocksDbLibrary;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -108,24 +106,6 @@ final class RocksDbContenderOptions implements AutoCloseable {
     if (failedSync != null) {
       throw new IllegalStateException("A sync has failed, so the measurement is void.", failedSync);
     }
-  }
-
-  Map<String, String> describe() {
-    Map<String, String> settings = new LinkedHashMap<>();
-    settings.put("version", "RocksDB " + RocksDB.rocksdbVersion());
-    settings.put(
-        "durability",
-        switch (durability) {
-          case FLUSH_ONLY -> "log off";
-          case SYNC_ON_INTERVAL -> "log on, synced every " + SYNC_MS + " ms";
-          case SYNC_ON_COMMIT -> "log on, synced before a write returns";
-        });
-    settings.put("writeBuffers", WRITE_BUFFERS + " x " + (WRITE_BUFFER_BYTES >> 20) + " MiB");
-    settings.put("blockCache", (Contender.CACHE_BYTES >> 20) + " MiB");
-    settings.put("compression", "LZ4 on every level");
-    settings.put("filter", "Bloom, " + (int) BLOOM_BITS + " bits a key");
-    settings.put("backgroundJobs", Integer.toString(BACKGROUND_JOBS));
-    return settings;
   }
 
   @Override

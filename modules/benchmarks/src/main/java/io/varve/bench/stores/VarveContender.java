@@ -4,7 +4,6 @@ import io.varve.embedded.Options;
 import io.varve.embedded.TunedVarve;
 import io.varve.embedded.Varve;
 import io.varve.jobs.JobListener;
-import io.varve.memtable.MemTableLimits;
 import io.varve.model.Entry;
 import io.varve.model.Key;
 import io.varve.model.KeyRange;
@@ -17,7 +16,6 @@ import io.varve.model.status.StorageStats;
 import io.varve.mvcc.MvccSettings;
 import io.varve.mvcc.MvccStore;
 import io.varve.mvcc.prune.PruneRequest;
-import io.varve.storage.StorageService;
 import io.varve.storage.rocksdb.RocksDbSettings;
 import io.varve.store.StoreOpener;
 import io.varve.txn.Executed;
@@ -30,8 +28,6 @@ import io.varve.txn.options.TransactionOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -62,15 +58,12 @@ public final class VarveContender implements Contender {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("bench-prune").daemon().factory());
   private final Varve varve;
-  private final StorageService storage;
   private final MvccStore store;
   private final StoreTransactionManager manager;
-  private final Durability durability;
 
   /** Opens a store with these settings, and starts its maintenance. */
   public VarveContender(
       RocksDbSettings engine, MvccSettings settings, AdaptiveBatchSettings batch) {
-    this.durability = settings.durability();
     JobListener failures =
         new JobListener() {
           @Override
@@ -87,7 +80,6 @@ public final class VarveContender implements Contender {
             Options.defaults().withMaintenanceInterval(Duration.ofDays(1)),
             failures);
     this.store = TunedVarve.engineOf(varve).store();
-    this.storage = store.storage();
     this.manager = TunedVarve.engineOf(varve).transactions();
     var _ =
         pruner.scheduleWithFixedDelay(this::prune, PRUNE_SECONDS, PRUNE_SECONDS, TimeUnit.SECONDS);
@@ -155,8 +147,8 @@ public final class VarveContender implements Contender {
   }
 
   @Override
-  public void load(int from, int to) {
-    write(to - from, i -> Dataset.key(from + i), i -> Dataset.counter(from + i));
+  public void load(int keys) {
+    write(keys, Dataset::key, Dataset::counter);
     flush();
     pruneAll();
     store.compaction().compact();
@@ -182,7 +174,7 @@ public final class VarveContender implements Contender {
   }
 
   @Override
-  public long sum(int keys) {
+  public long sum() {
     requireMaintenance();
     return manager.read(
         ReadPoint.LATEST,
@@ -216,32 +208,10 @@ public final class VarveContender implements Contender {
   /** Waits until nothing is left to be flushed or compacted. */
   public void settle() throws InterruptedException {
     flush();
-    while (storage.stats().compactions().pendingBytes() > 0) {
+    while (store.storage().stats().compactions().pendingBytes() > 0) {
       Thread.sleep(BulkContender.POLL_MS);
     }
     requireMaintenance();
-  }
-
-  @Override
-  public Map<String, String> settings() {
-    RocksDbSettings engine = RocksDbSettings.defaults(Path.of(""));
-    Map<String, String> settings = new LinkedHashMap<>();
-    settings.put("version", "Varve");
-    settings.put(
-        "durability",
-        switch (durability) {
-          case FLUSH_ONLY -> "log off";
-          case SYNC_ON_INTERVAL -> "log on, synced every 100 ms";
-          case SYNC_ON_COMMIT -> "log on, synced before a commit is acknowledged";
-        });
-    MemTableLimits memTableLimits = MvccSettings.defaults(Path.of("")).limits().memTables();
-    settings.put("memtable", "flushed at " + (memTableLimits.flushBytes() >> 20) + " MiB");
-    settings.put("readCache", (READ_CACHE_BYTES >> 20) + " MiB, in the heap");
-    settings.put("blockCache", (BLOCK_CACHE_BYTES >> 20) + " MiB");
-    settings.put("compression", "LZ4 on every level");
-    settings.put("backgroundJobs", Integer.toString(engine.maxBackgroundJobs()));
-    settings.put("transactions", "SERIALIZABLE, started over after a conflict");
-    return settings;
   }
 
   @Override

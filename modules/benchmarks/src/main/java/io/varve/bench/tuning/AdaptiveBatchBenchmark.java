@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -36,14 +37,9 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "adaptive-batch",
-    description = "Writes entries in chunks whose size follows the throughput.",
-    footer = {
-      "",
-      "Environment: VARVE_BATCH_INITIAL_CHUNK (or _INITIAL_MIN and _INITIAL_MAX), _MIN_CHUNK,",
-      "_MAX_CHUNK, _MAX_BYTES, _TARGET_RSD, _ADJUST_UP, _ADJUST_DOWN, _WINDOW, as the service",
-      "takes them; INITIAL_CHUNK is short for the two bounds of the first chunk."
-    })
+    description = "Writes entries in chunks whose size follows the throughput.")
 public final class AdaptiveBatchBenchmark extends Benchmark {
+  private static final AdaptiveBatchSettings DEFAULTS = AdaptiveBatchSettings.DEFAULTS;
   private static final int[] AMOUNTS = {10_000, 50_000, 100_000};
   private static final List<Durability> DURABILITIES =
       List.of(Durability.SYNC_ON_INTERVAL, Durability.FLUSH_ONLY);
@@ -59,6 +55,51 @@ public final class AdaptiveBatchBenchmark extends Benchmark {
 
   @Option(names = "--csv", description = "File to append a row to for each run.")
   private @Nullable Path csv;
+
+  @Option(
+      names = "--min-chunk",
+      defaultValue = "${VARVE_BATCH_MIN_CHUNK}",
+      description = "The fewest entries of a chunk.")
+  private int minChunk = DEFAULTS.minChunk();
+
+  @Option(
+      names = "--max-chunk",
+      defaultValue = "${VARVE_BATCH_MAX_CHUNK}",
+      description = "The most entries of a chunk.")
+  private int maxChunk = DEFAULTS.maxChunk();
+
+  @Option(
+      names = "--initial-chunk",
+      defaultValue = "${VARVE_BATCH_INITIAL_CHUNK}",
+      description = "The entries of the first chunk.")
+  private @Nullable Integer initialChunk;
+
+  @Option(names = "--max-bytes", description = "The most bytes of a chunk.")
+  private long maxBytes = DEFAULTS.maxBytes();
+
+  @Option(
+      names = "--target-rsd",
+      defaultValue = "${VARVE_BATCH_TARGET_RSD}",
+      description = "The relative standard deviation up to which the rate is stable.")
+  private double targetRsd = DEFAULTS.feedback().targetRsd();
+
+  @Option(
+      names = "--adjust-up",
+      defaultValue = "${VARVE_BATCH_ADJUST_UP}",
+      description = "The share by which a chunk grows.")
+  private double adjustUp = DEFAULTS.feedback().adjustUp();
+
+  @Option(
+      names = "--adjust-down",
+      defaultValue = "${VARVE_BATCH_ADJUST_DOWN}",
+      description = "The share by which a chunk shrinks.")
+  private double adjustDown = DEFAULTS.feedback().adjustDown();
+
+  @Option(
+      names = "--window",
+      defaultValue = "${VARVE_BATCH_WINDOW}",
+      description = "The chunks whose rates are compared.")
+  private int window = DEFAULTS.feedback().window();
 
   @Override
   public Integer call() throws IOException {
@@ -86,7 +127,14 @@ public final class AdaptiveBatchBenchmark extends Benchmark {
 
   private AdaptiveBatchSettings settings() {
     try {
-      return BatchEnvironmentSettings.settings(System.getenv());
+      return new AdaptiveBatchSettings(
+          minChunk,
+          maxChunk,
+          Objects.requireNonNullElse(initialChunk, DEFAULTS.initialMin()),
+          Objects.requireNonNullElse(initialChunk, DEFAULTS.initialMax()),
+          maxBytes,
+          new AdaptiveBatchSettings.Feedback(targetRsd, adjustUp, adjustDown, window),
+          DEFAULTS.maxDelay());
     } catch (IllegalArgumentException e) {
       throw refuse(e.getMessage());
     }

@@ -7,7 +7,6 @@ import io.varve.bench.measure.RunDirectory;
 import io.varve.embedded.Bytes;
 import io.varve.embedded.Options;
 import io.varve.embedded.Transaction;
-import io.varve.embedded.TunedVarve;
 import io.varve.embedded.Varve;
 import io.varve.model.api.Durability;
 import io.varve.model.api.ErrorCode;
@@ -61,23 +60,15 @@ public final class OverwriteBenchmark extends Benchmark {
   @Option(names = "--rate", defaultValue = "0", description = "Puts a second; 0 for no limit.")
   private int rate;
 
-  @Option(
-      names = "--scale",
-      defaultValue = "1",
-      description = "Divides the minutes, the keys and the sizes of the store by this number.")
-  private int scale;
-
   private final LongAdder puts = new LongAdder();
   private final LongAdder refused = new LongAdder();
   private volatile boolean isWriting = true;
 
   @Override
   public Integer call() throws IOException, InterruptedException, ExecutionException {
-    RunDirectory run = RunDirectory.in(parent);
-    Path path = run.next();
+    Path path = RunDirectory.in(parent).next();
     Options options = Options.defaults().withDurability(Durability.SYNC_ON_INTERVAL);
-    try (Varve store =
-            scale == 1 ? Varve.open(path, options) : TunedVarve.openScaled(path, options, scale);
+    try (Varve store = Varve.open(path, options);
         ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
       List<Future<?>> writers =
           Stream.<Future<?>>generate(() -> threads.submit(() -> write(store)))
@@ -87,7 +78,7 @@ public final class OverwriteBenchmark extends Benchmark {
       try {
         for (int minute = 1; minute <= minutes + idleMinutes; minute++) {
           isWriting = minute <= minutes;
-          report(minute, path.resolve("db").toFile(), run.disk());
+          report(minute, path.resolve("db").toFile(), new DiskWrites(path));
           for (Future<?> writer : writers.stream().filter(Future::isDone).toList()) {
             writer.get(); // throws if the writer has failed
           }
@@ -120,7 +111,7 @@ public final class OverwriteBenchmark extends Benchmark {
     for (int i = 0; i < PUTS_PER_COMMIT; i++) {
       byte[] value = new byte[VALUE_BYTES];
       random.nextBytes(value);
-      transaction.put(Bytes.of("k/" + random.nextInt(KEYS / scale)), Bytes.copyOf(value));
+      transaction.put(Bytes.of("k/" + random.nextInt(KEYS)), Bytes.copyOf(value));
     }
   }
 
@@ -131,8 +122,8 @@ public final class OverwriteBenchmark extends Benchmark {
     double writtenBefore = disk.syncedBytes();
     double cpuBefore = CallLoop.cpuSeconds();
     long peakBytes = 0;
-    while (System.nanoTime() - beganNanos < MINUTE.toNanos() / scale) {
-      Thread.sleep(Duration.ofSeconds(1).dividedBy(scale));
+    while (System.nanoTime() - beganNanos < MINUTE.toNanos()) {
+      Thread.sleep(Duration.ofSeconds(1));
       File[] files = Objects.requireNonNull(database.listFiles());
       peakBytes = Math.max(peakBytes, Stream.of(files).mapToLong(File::length).sum());
     }
@@ -144,7 +135,7 @@ public final class OverwriteBenchmark extends Benchmark {
         minute,
         count * NANOS_PER_SECOND / (System.nanoTime() - beganNanos),
         refused.sumThenReset(),
-        peakBytes * scale / BYTES_PER_GIB,
+        peakBytes / BYTES_PER_GIB,
         isWriting ? writtenBytes / count / VALUE_BYTES : Double.NaN,
         isWriting ? (CallLoop.cpuSeconds() - cpuBefore) * 1e6 / count : Double.NaN);
   }
