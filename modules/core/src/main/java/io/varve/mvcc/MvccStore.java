@@ -22,6 +22,7 @@ import io.varve.mvcc.idempotency.IdempotencyTable;
 import io.varve.mvcc.prune.PruneRequest;
 import io.varve.mvcc.prune.PruneResult;
 import io.varve.mvcc.read.CommitReader;
+import io.varve.mvcc.read.CommitTimes;
 import io.varve.mvcc.read.KeyCounter;
 import io.varve.mvcc.read.Snapshot;
 import io.varve.mvcc.read.StateDigest;
@@ -78,6 +79,10 @@ public final class MvccStore implements AutoCloseable {
   /** The newest visible state. */
   public Snapshot snapshot() {
     return parts.snapshots.newest();
+  }
+
+  public CommitTimes commitTimes() {
+    return parts.snapshots.times();
   }
 
   /**

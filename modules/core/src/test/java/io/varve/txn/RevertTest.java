@@ -268,6 +268,20 @@ final class RevertTest {
   }
 
   @Test
+  void timeline_ofALargeRange_readsTheChangeIndexInsteadOfAllVersions() {
+    int keys = 5 * KEYS;
+    long filled = fill(keys);
+    var _ = fixture.put("other/key", "v");
+    long last = fixture.put("config/hot", "v");
+    var _ = fixture.store.flush();
+    storage.moves = 0;
+
+    assertThat(commits(CONFIG, 0, last)).isEqualTo(keys / 10_000 + 1);
+    assertThat(storage.moves).isLessThan(keys / 2);
+    assertThat(commits(CONFIG, filled - 3, last - 1)).isEqualTo(3);
+  }
+
+  @Test
   void timeline_thatReachesItsBound_stopsAndIsPartial() {
     Revision last = new Revision(fill(2 * KEYS));
 

@@ -1,6 +1,5 @@
 package io.varve.bench.stores;
 
-
 /** A store in a comparison of transactions. Thread-safe but for opening, loading and closing. */
 public interface Contender extends AutoCloseable {
   /**

@@ -67,7 +67,7 @@ public final class SnapshotManager {
     return registry;
   }
 
-  CommitTimes times() {
+  public CommitTimes times() {
     return reader.times();
   }
 

@@ -8,6 +8,7 @@ import io.varve.model.KeyRange;
 import io.varve.model.KeyRanges;
 import io.varve.model.Revision;
 import io.varve.model.api.StoreException;
+import io.varve.mvcc.index.IndexReader;
 import io.varve.mvcc.schema.VersionedKeyCodec;
 import io.varve.storage.StorageIterator;
 import java.time.Instant;
@@ -22,9 +23,14 @@ import org.jspecify.annotations.Nullable;
  * Finds the commits that changed a range, from its retained versions, and counts them by time. The
  * search works in steps, and holds no resources of the engine between steps. Used by one thread at
  * a time.
+ *
+ * <p>A scan of the range takes turns with the change index, as in {@link ChangedKeysSearch}.
  */
 public final class Timeline {
   private static final int STEP_ROWS = 50_000;
+
+  /** The {@link IndexReader#cost} that takes about as long as one step of the scan. */
+  private static final long TURN_COST = 1_000_000;
 
   /** The most commits that are counted. Their array is up to twice as long. */
   private static final int MAX_COMMITS = 1 << 19;
@@ -43,6 +49,9 @@ public final class Timeline {
 
   private long after;
   private long flushedUpTo;
+
+  /** The change index has been read up to this revision. */
+  private long indexPosition;
 
   /** The row at which the next step begins, or null if the step begins a range. */
   private byte @Nullable [] position;
@@ -95,6 +104,7 @@ public final class Timeline {
   public boolean begin(Revision from, Revision to) {
     long upTo = Math.min(to.value(), snapshot);
     after = from.value();
+    indexPosition = after;
     flushedUpTo = upTo;
     for (MemTable memTable : snapshots.scan().memTables().view().unflushed()) {
       memTable.forEachRecord(
@@ -133,6 +143,10 @@ public final class Timeline {
       try (StorageIterator rows = snapshots.scan().tables().iterateAll(range)) {
         rows.seek(position == null ? VersionedKeyCodec.lowerBound(range) : position);
         position = read(rows);
+        if (position != null && rowsRead + STEP_ROWS < maxRows && readIndex()) {
+          unread.clear();
+          return false;
+        }
       } catch (StoreException e) {
         throw snapshots.damage().note(e);
       }
@@ -144,6 +158,34 @@ public final class Timeline {
       }
     }
     return !unread.isEmpty() && !isPartial;
+  }
+
+  /** Reads the change index for one turn. Returns whether all commits are known now. */
+  private boolean readIndex() {
+    try (IndexReader index = IndexReader.open(snapshots.scan().tables().storage())) {
+      // Below the safe point, the index also has commits that a scan would not find.
+      if (after < Math.max(index.coveredAfter(), oldestRevision().value())) {
+        return false;
+      }
+      while (indexPosition < flushedUpTo && index.cost() < TURN_COST) {
+        long run = index.runAfter(indexPosition);
+        if (run == 0) {
+          return true;
+        }
+        keys.ranges()
+            .forEach(range -> index.visit(run, range, entry -> addIfInPeriod(entry.revision())));
+        indexPosition = run;
+      }
+      return indexPosition >= flushedUpTo;
+    }
+  }
+
+  /** Adds a flushed commit, unless it is outside of the period. Returns whether there is room. */
+  private boolean addIfInPeriod(long revision) {
+    if (revision > after && revision <= flushedUpTo) {
+      add(revision);
+    }
+    return !isPartial;
   }
 
   /** Returns the first row of the range that is left, or null. */

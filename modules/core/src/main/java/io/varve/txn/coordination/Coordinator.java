@@ -46,7 +46,7 @@ public final class Coordinator {
     this.store = store;
     this.drafts = new DraftRunner(store, committer, timeout, nanoTime);
     this.jobs = new JobRows(store.coordination(), drafts.leases(), drafts.lines());
-    this.queues = new Queues(store.coordination(), drafts, jobs);
+    this.queues = new Queues(store.coordination(), store.commitTimes(), drafts, jobs);
     this.locks = new Locks(store, drafts);
   }
 

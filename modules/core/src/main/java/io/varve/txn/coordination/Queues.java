@@ -11,6 +11,7 @@ import io.varve.mvcc.coordination.JobState;
 import io.varve.mvcc.coordination.QueueCounts;
 import io.varve.mvcc.coordination.ResourceName;
 import io.varve.mvcc.coordination.RowKeys;
+import io.varve.mvcc.read.CommitTimes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
@@ -35,6 +36,7 @@ public final class Queues {
   private static final int JOBS_PER_COMMIT = 250;
 
   private final CoordinationTable table;
+  private final CommitTimes times;
   private final DraftRunner drafts;
   private final JobRows jobs;
 
@@ -48,8 +50,9 @@ public final class Queues {
    */
   public record Status(ResourceName name, QueueCounts counts, @Nullable Instant oldest) {}
 
-  Queues(CoordinationTable table, DraftRunner drafts, JobRows jobs) {
+  Queues(CoordinationTable table, CommitTimes times, DraftRunner drafts, JobRows jobs) {
     this.table = table;
+    this.times = times;
     this.drafts = drafts;
     this.jobs = jobs;
   }
@@ -273,7 +276,6 @@ public final class Queues {
     return found;
   }
 
-  /** A job that has returned to the front has waited less than the jobs behind it. */
   private Status status(ResourceName queue) {
     record Front(QueueCounts counts, List<Job> first) {}
     Front front =
@@ -284,14 +286,31 @@ public final class Queues {
                   counts,
                   counts.ready() == 0 ? List.of() : jobs.first(draft, JobState.READY, queue, 1));
             });
-    if (front.first.isEmpty()) {
-      return new Status(queue, front.counts, null);
+    return new Status(
+        queue,
+        front.counts,
+        front.first.isEmpty()
+            ? null
+            : oldestFrom(front.first.getFirst(), Math.min(front.counts.ready(), JOBS_FOR_AGE)));
+  }
+
+  /**
+   * Returns since when the oldest of so many ready jobs has waited. A job that has returned to the
+   * front has waited less than the jobs behind it. But no job is older than the commit that follows
+   * the revision of its id, so the search usually ends at the first job.
+   */
+  private Instant oldestFrom(Job first, long count) {
+    long oldestMs = first.timeMs();
+    JobId last = first.id();
+    for (int read = 1;
+        read < count && oldestMs > times.timeOf(last.revision() + 1).toEpochMilli();
+        read *= 2) {
+      for (Job job :
+          scan(first.queue(), Set.of(JobState.READY), last, (int) Math.min(read, count - read))) {
+        oldestMs = Math.min(oldestMs, job.timeMs());
+        last = job.id();
+      }
     }
-    Job first = front.first.getFirst();
-    int others = (int) Math.min(front.counts.ready(), JOBS_FOR_AGE) - 1;
-    List<Job> next =
-        others == 0 ? List.of() : scan(queue, Set.of(JobState.READY), first.id(), others);
-    long oldestMs = next.stream().mapToLong(Job::timeMs).reduce(first.timeMs(), Math::min);
-    return new Status(queue, front.counts, Instant.ofEpochMilli(oldestMs));
+    return Instant.ofEpochMilli(oldestMs);
   }
 }

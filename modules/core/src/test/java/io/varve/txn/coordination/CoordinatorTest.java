@@ -25,6 +25,7 @@ import io.varve.mvcc.coordination.RowKeys;
 import io.varve.mvcc.prune.GarbageCompactor;
 import io.varve.mvcc.prune.PruneRequest;
 import io.varve.storage.ColumnFamily;
+import io.varve.storage.CountingStorage;
 import io.varve.storage.FailingStorageService;
 import io.varve.storage.StorageIterator;
 import io.varve.storage.rocksdb.RocksDbStorageService;
@@ -40,6 +41,7 @@ import io.varve.txn.options.TransactionOptions;
 import io.varve.txn.simulation.SimulatedStore;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -81,6 +83,7 @@ final class CoordinatorTest {
 
   @TempDir private Path directory;
   private Durability durability = Durability.SYNC_ON_INTERVAL;
+  private CountingStorage counted;
   private FailingStorageService storage;
   private MvccStore store;
   private StoreTransactionManager manager;
@@ -89,9 +92,10 @@ final class CoordinatorTest {
 
   @BeforeEach
   void open() {
-    storage =
-        new FailingStorageService(
+    counted =
+        new CountingStorage(
             RocksDbStorageService.open(SimulatedStore.smallRocksDb(directory.resolve("db"))));
+    storage = new FailingStorageService(counted);
     store =
         MvccStoreFactory.open(
             storage,
@@ -164,6 +168,22 @@ final class CoordinatorTest {
 
   private List<Job> jobs() {
     return queues.jobs(NAME, EnumSet.allOf(JobState.class), null, Integer.MAX_VALUE);
+  }
+
+  @Test
+  void oldestJob_isFoundBehindReturnedJobs_withoutReadingTheWholeBacklog() {
+    var _ = add(40, Duration.ZERO);
+    List<Receipt> claimed = claim(40);
+    clock.advance(Duration.ofSeconds(1));
+    Instant added = clock.instant();
+    var _ = add(1_000, Duration.ZERO);
+    clock.advance(Duration.ofSeconds(1));
+    claimed.forEach(receipt -> queues.release(NAME, receipt, Duration.ZERO, false));
+    var _ = store.flush();
+    counted.moves = 0;
+
+    assertThat(queues.list(KeyRange.ALL, 1).getFirst().oldest()).isEqualTo(added);
+    assertThat(counted.moves).isLessThan(250);
   }
 
   @ParameterizedTest
