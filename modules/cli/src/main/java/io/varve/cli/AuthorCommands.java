@@ -21,7 +21,7 @@ final class AuthorCommands {
    * How many commits {@code blame} caches, so that it does not need a request for every key of a
    * commit.
    */
-  private static final int MAX_KNOWN_COMMITS = 10_000;
+  private static final int MAX_KNOWN_COMMITS = 100_000;
 
   private static final int MAX_COMMITS_PER_PAGE = 1_000;
 

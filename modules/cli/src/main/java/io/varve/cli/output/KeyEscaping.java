@@ -2,6 +2,7 @@ package io.varve.cli.output;
 
 import io.varve.client.VarveKey;
 import io.varve.client.VarveValue;
+import io.varve.client.internal.Utf8;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +26,7 @@ public final class KeyEscaping {
   private KeyEscaping() {}
 
   public static String write(byte[] bytes) {
-    String text = decode(bytes);
+    String text = Utf8.decode(bytes);
     return text == null || text.startsWith(BASE64) ? base64(bytes) : text;
   }
 
@@ -35,7 +36,7 @@ public final class KeyEscaping {
    */
   public static String writeLine(byte[] bytes) {
     String text = write(bytes);
-    return text.codePoints().anyMatch(KeyEscaping::isInvisible) ? base64(bytes) : text;
+    return isPlain(text) || text.codePoints().noneMatch(KeyEscaping::isInvisible) ? text : base64(bytes);
   }
 
   public static String writeLine(VarveKey key) {
@@ -47,6 +48,9 @@ public final class KeyEscaping {
    * and line feeds. Compact JSON has the same meaning after this escaping.
    */
   public static String forTerminal(String text) {
+    if (isPlain(text.replace('\t', ' ').replace('\n', ' '))) {
+      return text;
+    }
     StringBuilder shown = new StringBuilder(text.length());
     for (int i = 0; i < text.length(); ) {
       int point = text.codePointAt(i);
@@ -60,6 +64,16 @@ public final class KeyEscaping {
       }
     }
     return shown.toString();
+  }
+
+  /** Whether the text is printable ASCII. A scan checks millions of texts, most of which are. */
+  private static boolean isPlain(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static boolean isInvisible(int codePoint) {
@@ -76,7 +90,7 @@ public final class KeyEscaping {
   /** Writes a value on one line for people, with {@code \n} for a line end. */
   public static String show(byte[] bytes) {
     String text = write(bytes).replace("\n", "\\n").replace("\r", "\\r").replace("\t", "\\t");
-    return text.chars().anyMatch(Character::isISOControl) ? base64(bytes) : text;
+    return isPlain(text) || text.chars().noneMatch(Character::isISOControl) ? text : base64(bytes);
   }
 
   public static String show(String text) {
@@ -91,7 +105,7 @@ public final class KeyEscaping {
 
   /** Converts bytes to the JSON of the HTTP API: a string, or an object with base64. */
   public static JsonNode toJson(byte[] bytes) {
-    String text = isMostlyEscapes(bytes) ? null : decode(bytes);
+    String text = isMostlyEscapes(bytes) ? null : Utf8.decode(bytes);
     return text != null
         ? JsonNodeFactory.instance.stringNode(text)
         : JsonNodeFactory.instance
@@ -146,13 +160,5 @@ public final class KeyEscaping {
 
   public static String base64(byte[] bytes) {
     return BASE64 + Base64.getEncoder().encodeToString(bytes);
-  }
-
-  private static @Nullable String decode(byte[] bytes) {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException _) {
-      return null;
-    }
   }
 }
