@@ -1,4 +1,4 @@
-"""Times each feature through HTTP and the command line, on a store and on one of ten times its size.
+"""Times each feature through HTTP and the command line, on a store and on ten times as much.
 
     features.py VARVE [KEYS]
 

@@ -153,10 +153,11 @@ public final class SignIn {
         provider -> {
           var verifier = new CodeVerifier();
           Scope scope = scope(provider);
-          boolean isGoogle = Dialect.of(provider) == Dialect.GOOGLE;
+          boolean isGoogle = ProviderQuirks.of(provider) == ProviderQuirks.GOOGLE;
           // OpenID Connect Core 1.0, section 11.
           boolean needsConsent =
-              scope.contains("offline_access") && Dialect.of(provider) != Dialect.ENTRA_ID;
+              scope.contains("offline_access")
+                  && ProviderQuirks.of(provider) != ProviderQuirks.ENTRA_ID;
           AuthenticationRequest request =
               new AuthenticationRequest.Builder(ResponseType.CODE, scope, clientId, redirectUri)
                   .endpointURI(
@@ -219,7 +220,7 @@ public final class SignIn {
     return step(
         provider -> {
           URI endpoint = provider.getDeviceAuthorizationEndpointURI();
-          if (endpoint == null || Dialect.of(provider) == Dialect.GOOGLE) {
+          if (endpoint == null || ProviderQuirks.of(provider) == ProviderQuirks.GOOGLE) {
             throw StoreErrors.of(ErrorCode.NOT_FOUND, "The provider offers no device flow.");
           }
           var request =
@@ -227,7 +228,7 @@ public final class SignIn {
                   .endpointURI(issuer.checked("device_authorization_endpoint", endpoint))
                   .scope(scope(provider));
           String suffix = "";
-          if (Dialect.of(provider) == Dialect.KEYCLOAK) {
+          if (ProviderQuirks.of(provider) == ProviderQuirks.KEYCLOAK) {
             var verifier = new CodeVerifier();
             suffix = VERIFIER + verifier.getValue();
             request
@@ -269,7 +270,10 @@ public final class SignIn {
         provider ->
             tokens(
                 request(provider, new RefreshTokenGrant(new RefreshToken(refreshToken)))
-                    .scope(Dialect.of(provider) == Dialect.OKTA ? scope(provider) : null),
+                    .scope(
+                        ProviderQuirks.of(provider) == ProviderQuirks.OKTA
+                            ? scope(provider)
+                            : null),
                 null));
   }
 
@@ -306,7 +310,7 @@ public final class SignIn {
           // Only Cognito reads logout_uri. Others refuse an unregistered post_logout_redirect_uri.
           Map<String, List<String>> query = new TreeMap<>();
           query.put("client_id", List.of(clientId.getValue()));
-          if (idToken != null && Dialect.of(provider) != Dialect.ENTRA_ID) {
+          if (idToken != null && ProviderQuirks.of(provider) != ProviderQuirks.ENTRA_ID) {
             query.put("id_token_hint", List.of(idToken));
           }
           query.put("logout_uri", Stream.ofNullable(redirectUri).toList());
@@ -380,7 +384,7 @@ public final class SignIn {
     Scope offered = Objects.requireNonNullElse(provider.getScopes(), new Scope("email", "profile"));
     var scope = new Scope("openid");
     SCOPES.stream().filter(offered::contains).forEach(scope::add);
-    if (Dialect.of(provider) == Dialect.KEYCLOAK) {
+    if (ProviderQuirks.of(provider) == ProviderQuirks.KEYCLOAK) {
       scope.remove(new Scope.Value("offline_access"));
     }
     return scope;

@@ -1,13 +1,12 @@
 package io.varve.web.coordination;
 
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.api.ErrorCode;
 import io.varve.mvcc.coordination.JobId;
 import io.varve.txn.coordination.CoordinationStep;
 import io.varve.txn.ops.Operation;
 import io.varve.txn.ops.OperationResult;
 import io.varve.txn.options.TransactionOptions;
-import io.varve.web.auth.Requires;
+import io.varve.web.auth.DataApi;
 import io.varve.web.data.StepJson;
 import io.varve.web.data.write.SingleOperation;
 import io.varve.web.data.write.WriteExecutor;
@@ -20,12 +19,9 @@ import io.varve.web.request.ApiCall;
 import io.varve.web.request.DataCall;
 import java.io.IOException;
 import org.springframework.web.bind.annotation.RequestBody;
-import org.springframework.web.bind.annotation.RestController;
 
 /** Adds and removes single jobs, each in a transaction of one operation. */
-@RestController
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(name = "Locks and queues")
+@DataApi("Locks and queues")
 record JobsController(TransactionOptions options, WriteExecutor writes) {
 
   @io.swagger.v3.oas.annotations.Operation(

@@ -1,14 +1,13 @@
 package io.varve.web.coordination;
 
 import io.swagger.v3.oas.annotations.Operation;
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.mvcc.coordination.ResourceName;
 import io.varve.store.MvccTransactionManager;
 import io.varve.txn.coordination.Granted;
 import io.varve.txn.coordination.Locks;
-import io.varve.web.auth.Requires;
+import io.varve.web.auth.DataApi;
 import io.varve.web.data.TxnRequest;
 import io.varve.web.http.GetJson;
 import io.varve.web.http.PostJson;
@@ -20,12 +19,11 @@ import io.varve.web.request.ServedBy;
 import java.io.IOException;
 import java.util.Objects;
 import org.springframework.web.bind.annotation.RequestBody;
-import org.springframework.web.bind.annotation.RestController;
 
 /** Acquires, renews, releases and lists locks. */
-@RestController
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(name = "Locks and queues", description = "Fair locks with fencing tokens, and queues of jobs.")
+@DataApi(
+    value = "Locks and queues",
+    description = "Fair locks with fencing tokens, and queues of jobs.")
 record LocksController(MvccTransactionManager transactions, CoordinationCalls calls) {
 
   private static final int MAX_OWNER_CHARS = 1024;

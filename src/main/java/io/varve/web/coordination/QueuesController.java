@@ -3,7 +3,6 @@ package io.varve.web.coordination;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.tags.Tag;
 import io.varve.model.StoreErrors;
 import io.varve.model.api.ErrorCode;
 import io.varve.mvcc.coordination.Job;
@@ -15,7 +14,7 @@ import io.varve.store.MvccTransactionManager;
 import io.varve.txn.coordination.Granted;
 import io.varve.txn.coordination.Queues;
 import io.varve.txn.coordination.Receipt;
-import io.varve.web.auth.Requires;
+import io.varve.web.auth.DataApi;
 import io.varve.web.data.TxnRequest;
 import io.varve.web.http.GetJson;
 import io.varve.web.http.PostJson;
@@ -32,12 +31,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.springframework.web.bind.annotation.RequestBody;
-import org.springframework.web.bind.annotation.RestController;
 
 /** Claims jobs, ends claims without a result, and lists queues and jobs. */
-@RestController
-@Requires(Requires.Permission.PER_OPERATION)
-@Tag(name = "Locks and queues")
+@DataApi("Locks and queues")
 record QueuesController(
     MvccTransactionManager transactions, CoordinationCalls calls, WebLimits limits) {
 

@@ -3,13 +3,10 @@ package io.varve.cli.output;
 import io.varve.client.VarveKey;
 import io.varve.client.VarveValue;
 import io.varve.client.internal.Utf8;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
@@ -36,7 +33,9 @@ public final class KeyEscaping {
    */
   public static String writeLine(byte[] bytes) {
     String text = write(bytes);
-    return isPlain(text) || text.codePoints().noneMatch(KeyEscaping::isInvisible) ? text : base64(bytes);
+    return isPlain(text) || text.codePoints().noneMatch(KeyEscaping::isInvisible)
+        ? text
+        : base64(bytes);
   }
 
   public static String writeLine(VarveKey key) {

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import org.junit.jupiter.api.Test;
 
 /** If the training fails, the launcher says nothing, and every command starts slowly. */
-final class CommandTrainingTest {
+final class AotCacheTrainingTest {
   @Test
   void fixedResponse_satisfiesEveryCommand() {
-    assertThatCode(CommandTraining::main).doesNotThrowAnyException();
+    assertThatCode(AotCacheTraining::main).doesNotThrowAnyException();
   }
 }

@@ -20,7 +20,7 @@ import java.util.UUID;
  * packaging/varve} runs this class. The commands get a fixed response from this process, and read
  * none of the user's settings.
  */
-final class CommandTraining {
+final class AotCacheTraining {
   private static final List<String> COMMANDS =
       List.of(
           "get key",
@@ -45,7 +45,7 @@ final class CommandTraining {
        "versions":[{"revision":1,"value":"value","time":"2026-01-01T00:00:00Z"}]}
       """;
 
-  private CommandTraining() {}
+  private AotCacheTraining() {}
 
   /** Throws if a command fails. */
   static void main() throws IOException {

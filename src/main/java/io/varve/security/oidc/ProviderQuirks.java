@@ -8,7 +8,7 @@ import java.util.Arrays;
  * state. Each is recognized by the path of its authorization endpoint, which is the same under a
  * custom domain and in a national cloud.
  */
-enum Dialect {
+enum ProviderQuirks {
   /**
    * Applies a client's PKCE rule to the device flow too. Renews without {@code offline_access},
    * which asks for a token that outlives the session.
@@ -34,11 +34,11 @@ enum Dialect {
 
   private final String path;
 
-  Dialect(String path) {
+  ProviderQuirks(String path) {
     this.path = path;
   }
 
-  static Dialect of(OIDCProviderMetadata provider) {
+  static ProviderQuirks of(OIDCProviderMetadata provider) {
     String endpoint = String.valueOf(provider.getAuthorizationEndpointURI());
     return Arrays.stream(values())
         .filter(dialect -> endpoint.endsWith(dialect.path))
