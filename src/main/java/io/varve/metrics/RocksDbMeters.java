@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * just as when the process starts. Nothing else resets the counters.
  */
 public final class RocksDbMeters implements MeterBinder {
-  private static final String PREFIX = "varve.rocksdb.";
   private static final double MICROS_PER_SECOND = 1e6;
 
   private final StorageService storage;
@@ -51,84 +50,80 @@ public final class RocksDbMeters implements MeterBinder {
     hitsAndMisses(meters.tag("type", "filter"), EngineTickers::filterBlocks);
     Meters seconds = meters.seconds();
     seconds.counter(
-        PREFIX + "stall",
+        "varve.rocksdb.stall",
         "Time spent in RocksDB's own write stalls",
         () -> tickers().stallMicros() / MICROS_PER_SECOND);
   }
 
   private void bindFiles(Meters meters) {
-    gauge(
-        meters,
-        "l0.files",
+    meters.gauge(
+        "varve.rocksdb.l0.files",
         "Number of SST files at level 0 that contain versions of keys",
-        s -> s.compactions().level0Files());
-    gauge(meters, "running.compactions", "Running compactions", s -> s.compactions().running());
-    gauge(
-        meters,
-        "live.versions",
+        last(s -> s.compactions().level0Files()));
+    meters.gauge(
+        "varve.rocksdb.running.compactions",
+        "Running compactions",
+        last(s -> s.compactions().running()));
+    meters.gauge(
+        "varve.rocksdb.live.versions",
         "Live RocksDB versions (sets of SST files)",
-        s -> s.memory().liveVersions());
-    gauge(
-        meters,
-        "background.errors",
+        last(s -> s.memory().liveVersions()));
+    meters.gauge(
+        "varve.rocksdb.background.errors",
         "Background errors of RocksDB",
-        StorageStats::backgroundErrors);
-    gauge(meters, "open.handles", "Open native handles", s -> s.memory().openHandles());
+        last(StorageStats::backgroundErrors));
+    meters.gauge(
+        "varve.rocksdb.open.handles", "Open native handles", last(s -> s.memory().openHandles()));
     Meters bytes = meters.bytes();
-    gauge(
-        bytes,
-        "pending.compaction",
+    bytes.gauge(
+        "varve.rocksdb.pending.compaction",
         "Estimated bytes that compaction has yet to rewrite",
-        s -> s.compactions().pendingBytes());
+        last(s -> s.compactions().pendingBytes()));
     String sst = "Size of the SST files, live and total";
-    gauge(bytes.tag("kind", "live"), "sst", sst, StorageStats::liveSstBytes);
-    gauge(bytes.tag("kind", "total"), "sst", sst, StorageStats::totalSstBytes);
+    bytes.tag("kind", "live").gauge("varve.rocksdb.sst", sst, last(StorageStats::liveSstBytes));
+    bytes.tag("kind", "total").gauge("varve.rocksdb.sst", sst, last(StorageStats::totalSstBytes));
     compacted(bytes.tag("dir", "read"), () -> tickers().compactionReadBytes());
     compacted(bytes.tag("dir", "write"), () -> tickers().compactionWriteBytes());
   }
 
   private static void compacted(Meters ofDirection, DoubleSupplier bytes) {
-    ofDirection.counter(PREFIX + "compaction", "Bytes read and written by compactions", bytes);
+    ofDirection.counter("varve.rocksdb.compaction", "Bytes read and written by compactions", bytes);
   }
 
   private void bindMemory(Meters bytes) {
-    gauge(
-        bytes,
-        "memtable",
+    bytes.gauge(
+        "varve.rocksdb.memtable",
         "Memory used by RocksDB's own memtables",
-        s -> s.memory().memtableBytes());
-    gauge(
-        bytes,
-        "table.readers",
+        last(s -> s.memory().memtableBytes()));
+    bytes.gauge(
+        "varve.rocksdb.table.readers",
         "Memory used by table readers outside the block cache",
-        s -> s.memory().tableReaderBytes());
-    gauge(
-        bytes,
-        "block.cache.usage",
+        last(s -> s.memory().tableReaderBytes()));
+    bytes.gauge(
+        "varve.rocksdb.block.cache.usage",
         "Memory used by the block cache",
-        s -> s.memory().blockCacheBytes());
-    gauge(
-        bytes,
-        "block.cache.pinned",
+        last(s -> s.memory().blockCacheBytes()));
+    bytes.gauge(
+        "varve.rocksdb.block.cache.pinned",
         "Memory pinned in the block cache",
-        s -> s.memory().blockCachePinnedBytes());
-    gauge(
-        bytes,
-        "block.cache.capacity",
+        last(s -> s.memory().blockCachePinnedBytes()));
+    bytes.gauge(
+        "varve.rocksdb.block.cache.capacity",
         "Capacity of the block cache",
-        s -> s.memory().blockCacheCapacityBytes());
+        last(s -> s.memory().blockCacheCapacityBytes()));
   }
 
   private void hitsAndMisses(Meters ofType, Function<EngineTickers, Lookups> blocks) {
     ofType.counter(
-        PREFIX + "block.cache.hit", "Block cache hits", () -> blocks.apply(tickers()).hits());
+        "varve.rocksdb.block.cache.hit", "Block cache hits", () -> blocks.apply(tickers()).hits());
     ofType.counter(
-        PREFIX + "block.cache.miss", "Block cache misses", () -> blocks.apply(tickers()).misses());
+        "varve.rocksdb.block.cache.miss",
+        "Block cache misses",
+        () -> blocks.apply(tickers()).misses());
   }
 
-  private void gauge(
-      Meters meters, String name, String help, ToDoubleFunction<StorageStats> value) {
-    meters.gauge(PREFIX + name, help, Meters.of(() -> stats, value));
+  private DoubleSupplier last(ToDoubleFunction<StorageStats> value) {
+    return Meters.of(() -> stats, value);
   }
 
   private EngineTickers tickers() {

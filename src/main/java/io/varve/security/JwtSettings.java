@@ -51,6 +51,8 @@ public record JwtSettings(
 
   private static final String ALGORITHMS =
       "RS256, RS384, RS512, PS256, PS384, PS512, ES256, ES384 and ES512";
+  private static final Set<String> KNOWN_ALGORITHMS =
+      Set.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512");
 
   /** How far the clock of an issuer may differ, as in Spring Security's default. */
   private static final Duration CLOCK_SKEW = Duration.ofSeconds(60);
@@ -69,7 +71,7 @@ public record JwtSettings(
               + " for other services would be accepted.",
           "Set it to the name that the issuer has for this service.");
     }
-    if (algorithms.isEmpty() || !List.of(ALGORITHMS.split(", | and ")).containsAll(algorithms)) {
+    if (algorithms.isEmpty() || !KNOWN_ALGORITHMS.containsAll(algorithms)) {
       throw new SecuritySettingsException(
           "The setting "
               + prefix

@@ -251,8 +251,7 @@ public final class Cli {
   }
 
   private static Stream<Method> commandMethods() {
-    return methodsOf(
-        Stream.of(
+    return Stream.of(
             KeyCommands.class,
             RangeCommands.class,
             DiskUsageCommand.class,
@@ -268,15 +267,12 @@ public final class Cli {
             AdminCommands.class,
             MemberCommands.class,
             BackupCommands.class,
-            Cli.class));
+            Cli.class)
+        .flatMap(group -> CommandLine.getCommandMethods(group, null).stream());
   }
 
-  private static Stream<Method> methodsOf(Stream<Class<?>> groups) {
-    return groups.flatMap(group -> CommandLine.getCommandMethods(group, null).stream());
-  }
-
-  /** Returns the commands among which a name is, so that the other classes are not loaded. */
-  private static Stream<Method> commandsNear(String name) {
+  /** Returns the command with this name, or an empty list. Loads only the class that has it. */
+  private static List<Method> commandNamed(String name) {
     Class<?> group =
         switch (name) {
           case "get", "put", "del", "delete", "history" -> KeyCommands.class;
@@ -305,19 +301,8 @@ public final class Cli {
           case "backup", "restore" -> BackupCommands.class;
           default -> Cli.class;
         };
-    return methodsOf(Stream.of(group));
-  }
-
-  /** Returns the command with this name, or an empty list. */
-  private static List<Method> commandNamed(String name) {
-    List<Method> near = withName(commandsNear(name), name);
-    return near.isEmpty() && !name.startsWith("-") ? withName(commandMethods(), name) : near;
-  }
-
-  private static List<Method> withName(Stream<Method> commands, String name) {
-    return commands
+    return CommandLine.getCommandMethods(group, null).stream()
         .filter(method -> names(method.getAnnotation(Command.class)).anyMatch(name::equals))
-        .limit(1)
         .toList();
   }
 

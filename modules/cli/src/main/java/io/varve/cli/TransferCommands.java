@@ -92,7 +92,8 @@ final class TransferCommands {
           @Nullable EntryFormat chosen)
       throws IOException {
     Path path = target == null ? null : Path.of(target);
-    if (path == null || !(String.valueOf(target).endsWith("/") || Files.isDirectory(path))) {
+    boolean endsWithSlash = target != null && target.endsWith("/");
+    if (path == null || !(endsWithSlash || Files.isDirectory(path))) {
       exportFile(context, asOf, path, bounds.scan(prefix), chosen, force);
       return;
     } else if (prefix == null || chosen != null) {

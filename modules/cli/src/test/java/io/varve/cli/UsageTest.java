@@ -32,6 +32,21 @@ final class UsageTest {
   }
 
   @Test
+  void everyListedCommand_isFoundByItsName() throws IOException {
+    List<String> names =
+        run("varve help").stream()
+            .filter(line -> line.matches("  [a-z].*"))
+            .map(line -> line.strip().replaceFirst("[, ].*", ""))
+            .toList();
+    assertThat(names).hasSizeGreaterThan(40);
+    for (String name : names) {
+      assertThat(run("varve " + name + " --help"))
+          .as(name)
+          .anyMatch(line -> line.contains("Usage:"));
+    }
+  }
+
+  @Test
   void run_noArguments_printsTheHelpAsAnError() throws IOException {
     Stream<String> help = run("varve help").stream().map(line -> "! " + line);
 
