@@ -196,12 +196,9 @@ final class QueueCommands {
         JsonFields.of("jobs", result.jobs())
             .and("deadLetters", result.deadLetters())
             .and("claimed", result.claimed()));
-    if (result.claimed() > 0) {
-      context.tell(
-          "Claimed jobs were not moved. Stop the workers of version 0.4.0, and run this"
-              + " command again when their leases have expired.");
-    } else if (result.jobs() + result.deadLetters() == 0) {
-      context.tell("Found no job of version 0.4.0 under this name.");
+    String notice = result.notice();
+    if (notice != null) {
+      context.tell(notice);
     }
     return result.claimed() == 0 ? ExitCode.OK : ExitCode.CONFLICT;
   }

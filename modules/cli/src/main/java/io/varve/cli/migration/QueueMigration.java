@@ -33,7 +33,16 @@ public record QueueMigration(VarveClient client, String queue, InstantSource clo
    * The numbers of jobs and dead letters that were moved, and of jobs that were left to their
    * workers.
    */
-  public record Result(long jobs, long deadLetters, long claimed) {}
+  public record Result(long jobs, long deadLetters, long claimed) {
+    /** Returns what the user must know besides the numbers, or null. */
+    public @Nullable String notice() {
+      if (claimed > 0) {
+        return "Claimed jobs were not moved. Stop the workers of version 0.4.0, and run this"
+            + " command again when their leases have expired.";
+      }
+      return jobs + deadLetters == 0 ? "Found no job of version 0.4.0 under this name." : null;
+    }
+  }
 
   /** Moves all jobs that no worker has claimed. Throws {@link VarveException}. */
   public Result run() {
