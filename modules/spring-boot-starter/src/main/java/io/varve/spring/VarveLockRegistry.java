@@ -182,7 +182,7 @@ public final class VarveLockRegistry implements LockRegistry {
     private ConcurrentModificationException lost() {
       return new ConcurrentModificationException(
           ("The lock %s was lost, and another holder may have run meanwhile. Fence the writes that"
-               + " it protects, or lengthen its lease of %s ms.")
+                  + " it protects, or lengthen its lease of %s ms.")
               .formatted(lock.name(), lease.toMillis()));
     }
 

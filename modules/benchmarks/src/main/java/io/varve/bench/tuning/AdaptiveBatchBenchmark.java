@@ -126,18 +126,20 @@ public final class AdaptiveBatchBenchmark extends Benchmark {
   }
 
   private AdaptiveBatchSettings settings() {
-    try {
-      return new AdaptiveBatchSettings(
-          minChunk,
-          maxChunk,
-          Objects.requireNonNullElse(initialChunk, DEFAULTS.initialMin()),
-          Objects.requireNonNullElse(initialChunk, DEFAULTS.initialMax()),
-          maxBytes,
-          new AdaptiveBatchSettings.Feedback(targetRsd, adjustUp, adjustDown, window),
-          DEFAULTS.maxDelay());
-    } catch (IllegalArgumentException e) {
-      throw refuse(e.getMessage());
-    }
+    require(
+        minChunk > 0 && maxChunk >= minChunk && maxBytes > 0 && window > 1,
+        "Sizes must be positive, --max-chunk at least --min-chunk, and --window at least 2.");
+    require(
+        targetRsd >= 0 && adjustUp >= 0 && adjustDown >= 0 && adjustDown < 1,
+        "Shares must not be negative, and --adjust-down must be below 1.");
+    return new AdaptiveBatchSettings(
+        minChunk,
+        maxChunk,
+        Objects.requireNonNullElse(initialChunk, DEFAULTS.initialMin()),
+        Objects.requireNonNullElse(initialChunk, DEFAULTS.initialMax()),
+        maxBytes,
+        new AdaptiveBatchSettings.Feedback(targetRsd, adjustUp, adjustDown, window),
+        DEFAULTS.maxDelay());
   }
 
   /** Makes one bulk write, and returns its row. */

@@ -236,7 +236,10 @@ public final class VarveListenerRegistry
   }
 
   private synchronized List<ListenerThreads> threadsOf(List<Listener> wanted) {
-    return started.keySet().stream().filter(each -> wanted.contains(started.get(each))).toList();
+    return started.entrySet().stream()
+        .filter(each -> wanted.contains(each.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   private synchronized List<Listener> listenersOf(String queue) {

@@ -75,6 +75,12 @@ public final class BearerToken {
     return "Bearer " + token;
   }
 
+  /** Returns a description that omits the token. */
+  @Override
+  public String toString() {
+    return "BearerToken";
+  }
+
   private static VarveException missing(String why, @Nullable RuntimeException cause) {
     String detail = "Nothing was sent: " + why;
     return cause instanceof UncheckedIOException
