@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The commands {@code lock}, {@code elect} and {@code member}, against a cluster of one node. */
 @DisabledOnOs(OS.WINDOWS)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("system")
 final class LockCommandsIT {
   private final Path temp;
   private final ServerProcess server;
@@ -163,7 +164,6 @@ final class LockCommandsIT {
   }
 
   @Test
-  @Tag("system")
   void elect_serverDown_waitsForTheServer(@TempDir Path other) throws Exception {
     int port = FreePorts.find(1).getFirst();
     Path log = other.resolve("elect.log");

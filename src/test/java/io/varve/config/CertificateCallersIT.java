@@ -30,6 +30,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -41,6 +42,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Callers with client certificates get the same responses from each node of a cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("system")
 final class CertificateCallersIT {
   private static final int SIZE = 3;
   private static final Duration PATIENCE = Duration.ofMinutes(2);

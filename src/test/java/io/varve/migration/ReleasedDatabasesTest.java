@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ import tools.jackson.databind.json.JsonMapper;
  * The databases of each release, when their migration is killed or cannot run. {@link
  * ReleasedStoresIT} shows that a migration without a kill keeps everything.
  */
+@Tag("system")
 final class ReleasedDatabasesTest {
   private static final List<String> STORES = List.of("store", "cluster-node", "half-converted");
   private static final List<String> COPIES =

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
@@ -33,6 +34,7 @@ import org.springframework.test.context.TestPropertySource;
       "override.RpcLimits.maxFiltersPerCaller=512"
     })
 @DirtiesContext
+@Tag("system")
 final class JsonRpcFuzzIT {
   private static final String PATH = "/v1/evm/dev";
   private static final int REQUESTS = Integer.getInteger("varve.evm.fuzz.requests", 2000);

@@ -37,6 +37,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The etcd API across restarts, prunes, restores and imports. */
 @Timeout(300)
+@Tag("system")
 final class EtcdRestartIT {
   private static final String COMPACTED =
       "OUT_OF_RANGE: etcdserver: mvcc: required revision has been compacted";

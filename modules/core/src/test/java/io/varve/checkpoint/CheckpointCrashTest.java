@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @Timeout(300)
 @ExtendWith(NoLeaks.class)
+@Tag("system")
 final class CheckpointCrashTest {
   @TempDir Path temporary;
 

@@ -41,12 +41,14 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests commits that are packed into a run: in the heap, in the log, and through the flush. */
+@Tag("system")
 final class PackedCommitTest {
   private static final int KEYS = 60_000;
   private static final MemTableLimits LIMITS = new MemTableLimits(4 << 20, 1_000_000, 64 << 20);

@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ExtendWith(NoLeaks.class)
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("race")
+@Tag("system")
 final class PruneBesideReadersTest {
   private static final int KEYS = 60;
   private static final int WRITERS = 3;

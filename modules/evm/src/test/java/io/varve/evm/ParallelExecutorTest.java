@@ -40,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("race")
+@Tag("system")
 final class ParallelExecutorTest {
   private static final int SENDERS = 20;
   private static final Address COUNTER = Address.of(0xc0de);

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -33,6 +34,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 /** {@link VarveChangeListener} against a real server. */
 @ExtendWith(SharedServer.Resolver.class)
 @Timeout(120)
+@Tag("system")
 final class ChangeListenerIT {
   private static final String NAME = "pay/listeners/revenue";
 

@@ -35,6 +35,7 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 
 /** Changes of imported keys reach a running application. */
 @ExtendWith(SharedServer.Resolver.class)
+@Tag("system")
 final class LiveConfigurationIT {
   private static final AtomicLong PREFIXES = new AtomicLong();
 

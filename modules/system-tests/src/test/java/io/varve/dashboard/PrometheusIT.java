@@ -25,7 +25,6 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
  * each of these features has panels.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("smoke")
 final class PrometheusIT {
   private static final Path DASHBOARD = Path.of("grafana-dashboard.json");
   private static final Path ALERTS = Path.of("docs", "monitoring", "varve-alerts.yml");

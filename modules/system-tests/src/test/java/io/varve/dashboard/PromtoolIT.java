@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Checks the alert rules, their tests, the configuration and every query with {@code promtool}. */
+@Tag("smoke")
 final class PromtoolIT {
   private static final Path ALERTS = Path.of("docs", "monitoring");
   private static final int PATIENCE_SECONDS = 60;

@@ -29,6 +29,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * until the second event has ended or waits for the first. Then Raft's safety properties must hold.
  */
 @Timeout(60)
+@Tag("system")
 final class RequestPairsTest {
   /** The log of the only leader that commits more than the first entry. */
   private static final List<Long> COMMITTED_TERMS = List.of(1L, 2L, 4L, 4L, 4L);
