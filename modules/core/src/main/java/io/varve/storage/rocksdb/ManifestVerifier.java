@@ -63,6 +63,12 @@ final class ManifestVerifier {
     }
   }
 
+  /** Whether all records of the MANIFEST are valid, including its last one. */
+  boolean isWhole() throws IOException {
+    String name = currentName();
+    return name != null && WalVerifier.read(directory.resolve(name)).isWhole();
+  }
+
   /** The name in the file CURRENT; null if that is missing or damaged. */
   private @Nullable String currentName() throws IOException {
     String line = read(CURRENT);

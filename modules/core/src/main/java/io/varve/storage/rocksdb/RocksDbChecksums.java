@@ -121,11 +121,15 @@ final class RocksDbChecksums {
   /**
    * Opens each SST file in a directory, which reads only its footer, properties and index. This
    * check finds the damaged file in cases where RocksDB blames the MANIFEST and does not name the
-   * file.
+   * file. If the MANIFEST is damaged, no file is opened, because one that a crash has left
+   * unfinished would take the blame.
    */
   static void requireSstsOpen(Path directory) {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.sst");
         Options options = new Options()) {
+      if (!new ManifestVerifier(directory).isWhole()) {
+        return;
+      }
       for (Path file : files) {
         try (SstFileReader reader = new SstFileReader(options)) {
           reader.open(file.toString());

@@ -324,11 +324,15 @@ final class RocksDbDamageTest {
         () -> RocksDbTestStore.open(directory).close(), file.getFileName().toString());
   }
 
-  /** A wrong length of the last record must not pass for a write that a crash has cut off. */
+  /**
+   * A wrong length of the last record must not pass for a write that a crash has cut off. Nor may
+   * the error blame the unfinished output of a compaction.
+   */
   @Test
   void damagedManifest_inAnyByte_stopsTheOpen() throws Exception {
     Path directory = temporary.resolve("db");
     Path manifest = closedStoreWithManifest(directory);
+    Files.createFile(directory.resolve("000099.sst"));
     byte[] intact = Files.readAllBytes(manifest);
     for (int at = 0; at < intact.length; at++) {
       Files.write(manifest, intact);
