@@ -68,7 +68,7 @@ final class BulkIT {
     return response
         .body()
         .replaceAll("(\"[a-zA-Z]*[oO]psPerSecond\"):[0-9]+", "$1:0")
-        .replaceAll("\"rsd\":[0-9]+\\.[0-9]+", "\"rsd\":0");
+        .replaceAll("\"rsd\":[0-9]+\\.[0-9]+(E-4)?", "\"rsd\":0");
   }
 
   private static String chunk(int number, int operations, long revision) {
