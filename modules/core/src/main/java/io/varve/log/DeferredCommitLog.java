@@ -4,9 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.varve.model.Invariant;
 import io.varve.model.api.ErrorCode;
 import io.varve.model.api.StoreException;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Iterator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +14,8 @@ import org.jspecify.annotations.Nullable;
  * and is kept in the heap. The batch is written to the delegate log when {@link #sync} is called,
  * for example by a flush.
  *
- * <p>A record stays in the heap until it is durable in the delegate. A cursor first takes the
- * records in the heap and then opens the delegate, so that the cursor misses no record that moves
- * to the delegate in between.
+ * <p>A record stays in the heap until it is durable in the delegate. A reader looks first in the
+ * heap and then in the delegate, so that it misses no record that moves in between.
  */
 public final class DeferredCommitLog implements CommitLog {
   private final CommitLog delegate;
@@ -27,7 +24,7 @@ public final class DeferredCommitLog implements CommitLog {
   private final ReentrantLock moving = new ReentrantLock();
 
   @GuardedBy("waiting")
-  private final Deque<LogRecord> waiting = new ArrayDeque<>();
+  private final List<LogRecord> waiting = new ArrayList<>();
 
   @GuardedBy("waiting")
   private long last;
@@ -88,18 +85,16 @@ public final class DeferredCommitLog implements CommitLog {
     moving.lock();
     try {
       long written = delegate.bounds().last();
-      List<LogRecord> records =
-          heap().stream()
-              .filter(logged -> logged.revision() > written && logged.revision() <= upTo)
-              .toList();
+      List<LogRecord> records;
+      synchronized (waiting) {
+        records = List.copyOf(waiting.subList(countUpTo(Math.min(written, upTo)), countUpTo(upTo)));
+      }
       if (!records.isEmpty()) {
         var _ = delegate.write(records);
       }
       durable = delegate.sync(upTo);
       synchronized (waiting) {
-        while (!waiting.isEmpty() && waiting.getFirst().revision() <= durable) {
-          waiting.removeFirst();
-        }
+        waiting.subList(0, countUpTo(durable)).clear();
       }
       return durable;
     } catch (RuntimeException e) {
@@ -115,36 +110,42 @@ public final class DeferredCommitLog implements CommitLog {
     return new Cursor(revision);
   }
 
-  private List<LogRecord> heap() {
+  @GuardedBy("waiting")
+  private int countUpTo(long revision) {
+    int low = 0;
+    for (int high = waiting.size(); low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (waiting.get(middle).revision() <= revision) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  private @Nullable LogRecord inHeapAbove(long revision) {
     synchronized (waiting) {
-      return List.copyOf(waiting);
+      int index = countUpTo(revision);
+      return index < waiting.size() ? waiting.get(index) : null;
     }
   }
 
-  /** Reads the delegate, then the heap, and then both again, and returns each record only once. */
+  /** Returns each record only once, although it may be in the heap and in the delegate. */
   private final class Cursor implements LogCursor {
     private LogCursor written;
     private long after;
-    private Iterator<LogRecord> inHeap;
 
     private Cursor(long after) {
       this.after = after;
-      this.inHeap = heap().iterator();
       this.written = delegate.readAfter(after);
     }
 
     @Override
     public @Nullable LogRecord next() {
-      LogRecord next = nextWritten();
-      if (next == null) {
-        next = nextInHeap();
-      }
-      if (next == null) {
-        inHeap = heap().iterator();
-        // In this order: what has left the heap since is in the delegate.
-        next = nextWritten();
-        next = next == null ? nextInHeap() : next;
-      }
+      LogRecord inHeap = inHeapAbove(after);
+      LogRecord inDelegate = nextWritten();
+      LogRecord next = inDelegate == null ? inHeap : inDelegate;
       if (next != null) {
         Invariant.check(next.previous() <= after, "no record is missing", after, next.previous());
         after = next.revision();
@@ -173,16 +174,6 @@ public final class DeferredCommitLog implements CommitLog {
       return next;
     }
 
-    private @Nullable LogRecord nextInHeap() {
-      while (inHeap.hasNext()) {
-        LogRecord next = inHeap.next();
-        if (next.revision() > after) {
-          return next;
-        }
-      }
-      return null;
-    }
-
     @Override
     public void close() {
       written.close();
@@ -191,10 +182,9 @@ public final class DeferredCommitLog implements CommitLog {
 
   @Override
   public @Nullable Commit get(long revision) {
-    for (LogRecord logged : heap()) {
-      if (logged.revision() == revision) {
-        return logged instanceof Commit commit ? commit : null;
-      }
+    LogRecord logged = inHeapAbove(revision - 1);
+    if (logged != null && logged.revision() == revision) {
+      return logged instanceof Commit commit ? commit : null;
     }
     return delegate.get(revision);
   }
