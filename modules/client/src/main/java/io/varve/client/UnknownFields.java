@@ -1,12 +1,17 @@
 package io.varve.client;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
@@ -93,35 +98,35 @@ final class UnknownFields {
 
   private JsonNode array(JsonNode stored, JsonNode before, JsonNode after) {
     if (find(stored, before).isEmpty()) {
-      after.valueStream().filter(each -> !has(before, each)).forEach(this::add);
+      Set<JsonNode> old = before.valueStream().collect(Collectors.toSet());
+      after.valueStream().filter(each -> !old.contains(each)).forEach(this::add);
       return after;
     } else if (!agrees(stored, before)) {
       isAmbiguous = true; // a set may have reordered the elements
       return after;
     }
-    List<Integer> unmatched = new ArrayList<>(IntStream.range(0, before.size()).boxed().toList());
+    // The stored forms of each element of before, in their order.
+    Map<JsonNode, Queue<JsonNode>> unmatched = new HashMap<>();
+    for (int i = 0; i < before.size(); i++) {
+      unmatched.computeIfAbsent(before.get(i), element -> new ArrayDeque<>(1)).add(stored.get(i));
+    }
+    Map<JsonNode, Set<JsonNode>> kept = new HashMap<>();
     ArrayNode merged = JsonNodeFactory.instance.arrayNode();
     for (JsonNode element : after) {
-      Optional<Integer> same =
-          unmatched.stream().filter(index -> before.get(index).equals(element)).findFirst();
-      same.ifPresent(unmatched::remove);
-      merged.add(same.map(stored::get).orElseGet(() -> add(element)));
+      Queue<JsonNode> same = unmatched.get(element);
+      JsonNode form = same == null || same.isEmpty() ? add(element) : same.remove();
+      merged.add(form);
+      kept.computeIfAbsent(element, first -> new HashSet<>()).add(form);
     }
-    for (int gone : unmatched) {
-      remove(stored.get(gone), before.get(gone));
-      // Either of two elements that the type cannot tell apart may have gone.
-      isAmbiguous |=
-          IntStream.range(0, after.size())
-              .anyMatch(
-                  i ->
-                      after.get(i).equals(before.get(gone))
-                          && !merged.get(i).equals(stored.get(gone)));
-    }
+    unmatched.forEach(
+        (element, forms) -> {
+          for (JsonNode gone : forms) {
+            remove(gone, element);
+            // Either of two elements that the type cannot tell apart may have gone.
+            isAmbiguous |= !Set.of(gone).containsAll(kept.getOrDefault(element, Set.of()));
+          }
+        });
     return merged;
-  }
-
-  private static boolean has(JsonNode array, JsonNode element) {
-    return !element.isContainer() || array.valueStream().anyMatch(element::equals);
   }
 
   private JsonNode add(JsonNode value) {
