@@ -314,6 +314,7 @@
             <includes>
               <include>src/*/java/**/*.java</include>
               <include>modules/*/src/*/java/**/*.java</include>
+              <include>modules/benchmarks/scripts/clients/*.java</include>
               <include>packaging/*.java</include>
               <include>.mvn/*.java</include>
               <include>samples/*/src/*/java/**/*.java</include>

@@ -1,10 +1,11 @@
-"""Times each feature through HTTP and the command line, on a store and on ten times as much.
+"""Times each feature through each interface, on a store and on ten times as much.
 
-    features.py VARVE [KEYS]
+    features.py VARVE [KEYS [INTERFACE...]]
 
 VARVE is the command, such as packaging/varve. The server has default settings. The store has KEYS
 values of 100 bytes in 1,000 folders, and a tenth of them was overwritten in commits of ten keys.
 Calls that change nothing show their fastest of three runs. Rows named "floor" do no work of Varve.
+HTTP and the command line are always timed. The README of the benchmarks has the other interfaces.
 """
 
 import contextlib
@@ -12,19 +13,30 @@ import http.client
 import json
 import os
 import random
+import re
 import socket
 import subprocess
 import sys
 import tempfile
 import time
 from collections import defaultdict
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
 JSON, NDJSON = "application/json", "application/x-ndjson"
 FOLDERS, KEYS_PER_COMMIT, QUEUES = 1000, 10, 100
+
+HERE = Path(__file__).resolve().parent
+JAVA = ["java", "--enable-native-access=ALL-UNNAMED"]
+INTERFACES: dict[str, list[str | Path]] = {
+    "Java": [*JAVA, HERE / "JavaTour.java"],
+    "library": [*JAVA, HERE / "LibraryTour.java"],
+    "Python": [sys.executable, HERE / "python_tour.py"],
+    "TypeScript": ["node", HERE / "tour.mjs"],
+    "console": ["node", HERE / "console.mjs"],
+}
 
 
 def key(number: int) -> str:
@@ -91,14 +103,24 @@ class Tour:
     def post(self, name: str, path: str, body: object = None, form: str = JSON) -> None:
         self.time(name, lambda: self.call("POST", path, body, form))
 
-    def varve(self, line: str) -> None:
-        subprocess.run(
-            [self.command, *line.split()],
+    def run(self, command: Sequence[str | Path], output: int) -> str:
+        return subprocess.run(
+            command,
             cwd=self.directory,
             env=os.environ | {"VARVE_URL": f"http://127.0.0.1:{self.port}"},
-            stdout=subprocess.DEVNULL,
+            stdout=output,
+            text=True,
             check=True,
-        )
+        ).stdout
+
+    def varve(self, line: str) -> None:
+        self.run([self.command, *line.split()], subprocess.DEVNULL)
+
+    def interface(self, name: str, *numbers: int) -> None:
+        output = self.run([*INTERFACES[name], *map(str, numbers)], subprocess.PIPE)
+        print(output, end="", file=sys.stderr)
+        for feature, seconds in re.findall(r"(.+)\t(.+)", output):
+            self.seconds[f"{name}: {feature}"].append(float(seconds))
 
     def cli(self, name: str, line: str, runs: int = 1) -> None:
         self.time(f"varve {name}", lambda: self.varve(line), runs)
@@ -196,7 +218,8 @@ class Tour:
             self.call("DELETE", f"/v1/admin/checkpoints/{checkpoint['id']}")
 
 
-def main(command: str, keys: int = 100_000) -> None:
+def main(command: str, small: str = "100000", *interfaces: str) -> None:
+    keys = int(small)
     with tempfile.TemporaryDirectory() as directory:
         tour = Tour(command, Path(directory))
         with tour.server():
@@ -205,15 +228,17 @@ def main(command: str, keys: int = 100_000) -> None:
                 tour.empty()
                 before, after = tour.fill(size)
                 tour.read(before, after)
+                for name in interfaces:
+                    tour.interface(name, size, before, after)
                 tour.change(before)
         tour.cli("check", "check data")
         with contextlib.ExitStack() as stack:
             tour.time("start", lambda: stack.enter_context(tour.server()))
-    print(f"{'Milliseconds':28}{keys:10,}{10 * keys:12,}  Growth")
+    print(f"{'Milliseconds':40}{keys:10,}{10 * keys:12,}  Growth")
     for name, (*smaller, large) in tour.seconds.items():
-        small = smaller[-1] if smaller else float("nan")
-        print(f"{name:28}{small * 1000:10,.1f}{large * 1000:12,.1f}{large / small:8.1f}")
+        less = smaller[-1] if smaller else float("nan")
+        print(f"{name:40}{less * 1000:10,.1f}{large * 1000:12,.1f}{large / less:8.1f}")
 
 
 if __name__ == "__main__":
-    main(os.path.abspath(sys.argv[1]), *map(int, sys.argv[2:]))
+    main(os.path.abspath(sys.argv[1]), *sys.argv[2:])
