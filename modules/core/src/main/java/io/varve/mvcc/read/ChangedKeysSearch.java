@@ -96,13 +96,27 @@ final class ChangedKeysSearch {
     return true;
   }
 
-  /** Reads the index for one turn. Returns whether all written keys are known now. */
+  /**
+   * Reads the index for one turn. Returns whether all written keys are known now. The oldest run
+   * comes last: most of its entries may be too old, so the others first shorten the range.
+   */
   private boolean readIndex(IndexReader index, long upTo) {
+    if (upTo <= since) {
+      return true;
+    }
     allowedCost += TURN_COST;
+    if (indexPosition == since) {
+      long oldest = index.runAfter(since);
+      indexPosition = oldest == 0 ? upTo : oldest;
+    }
     while (indexPosition < upTo && index.cost() < allowedCost) {
       indexPosition = index.collectNextRun(indexPosition, upTo, written);
     }
-    return indexPosition >= upTo;
+    if (index.cost() >= allowedCost) {
+      return false;
+    }
+    var _ = index.collectNextRun(since, upTo, written);
+    return true;
   }
 
   /**

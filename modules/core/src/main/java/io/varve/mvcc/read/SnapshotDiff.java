@@ -148,18 +148,14 @@ public final class SnapshotDiff {
   private DiffPage compare(ChangePage written, KeyRange range, long maxBytes) {
     List<Difference> differences = new ArrayList<>();
     long bytes = 0;
-    try (LatestVersionCheck earlier = from.checkVersions(range);
-        LatestVersionCheck later = to.checkVersions(range)) {
+    try (LatestVersionCheck versions = from.checkVersions(range)) {
       for (Change change : written.changes()) {
         Key key = change.key();
         if (bytes >= maxBytes) {
           return new DiffPage(differences, new KeyRange(key, range.end()));
         }
         Difference found =
-            isSelected == null
-                ? new Difference(
-                    key, earlier.stored(key), change.value() == null ? null : later.stored(key))
-                : selected(earlier, key, isSelected);
+            isSelected == null ? both(versions, change) : selected(versions, key, isSelected);
         Entry before = resolved(found.before());
         Entry after = resolved(found.after());
         bytes += key.length() + length(before) + length(after);
@@ -169,6 +165,13 @@ public final class SnapshotDiff {
       }
     }
     return new DiffPage(differences, written.rest());
+  }
+
+  /** Reads the later version first, because the earlier one follows it in the tables. */
+  private Difference both(LatestVersionCheck versions, Change change) {
+    Change after = change.value() == null ? null : versions.version(change.key(), to().value());
+    return new Difference(
+        change.key(), versions.stored(change.key()), LatestVersionCheck.entryOf(after));
   }
 
   /** Walks back to the newest selected version of a key, and on to the version that preceded. */
