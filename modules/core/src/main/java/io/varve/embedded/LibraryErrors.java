@@ -21,9 +21,9 @@ final class LibraryErrors {
           ErrorCode.KEY_TOO_LARGE, " Options.withMaxEntryBytes sets the limit.",
           ErrorCode.VALUE_TOO_LARGE, " Options.withMaxEntryBytes sets the limit.",
           ErrorCode.TRANSACTION_TOO_LARGE,
-              " Raise Options.withMaxTransactionBytes, or the heap from which its default follows."
-                  + " If the change need not be atomic, use Varve.load, revertInParts or"
-                  + " revertCommitsInParts.",
+              " Only the limit of bytes can be raised: with Options.withMaxTransactionBytes, or"
+                  + " with the heap from which its default follows. If the change need not be"
+                  + " atomic, use Varve.load, revertInParts or revertCommitsInParts.",
           ErrorCode.TRANSACTION_EXPIRED, " Options.withTransactionTimeout sets the timeout.",
           ErrorCode.DISK_FULL,
               " To make room, delete keys, and call Varve.prune and Varve.compact.",
