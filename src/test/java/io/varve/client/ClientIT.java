@@ -3,10 +3,13 @@ package io.varve.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.UnreliableProxy;
 import io.varve.client.history.ChangedEntry;
+import io.varve.client.history.CommitSummary;
 import io.varve.client.history.KeyHistory;
 import io.varve.client.history.KeyVersion;
 import io.varve.web.VarveServer;
+import java.io.IOException;
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
@@ -118,6 +121,18 @@ final class ClientIT {
         .containsExactlyElementsOf(keys.reversed().stream().map(VarveKey::text).toList());
     assertThat(client.keys(VarveScan.range("page/110", "page/113").pageSize(2)))
         .containsExactlyElementsOf(keys.subList(10, 13));
+  }
+
+  @Test
+  void longLog_comesInGrowingPages() throws IOException {
+    List<Long> revisions =
+        IntStream.range(0, 200).mapToObj(n -> client.put("log/" + n, "v").revision()).toList();
+    try (UnreliableProxy proxy = UnreliableProxy.withoutFaults(port);
+        VarveClient counted = VarveClient.connect(proxy.uri())) {
+      assertThat(counted.log(VarveScan.prefix("log/")).map(CommitSummary::revision))
+          .containsExactlyElementsOf(revisions.reversed());
+      assertThat(proxy.requests()).filteredOn(line -> line.contains("/v1/log")).hasSize(3);
+    }
   }
 
   @Test

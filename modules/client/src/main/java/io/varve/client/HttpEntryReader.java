@@ -18,11 +18,11 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +41,8 @@ record HttpEntryReader(
     ClientContext context, Function<Call, Response> send, String base, @Nullable String point)
     implements EntryReader {
   private static final String SKIP_MISSING = "skipMissing";
+  private static final int MIN_COMMITS = 20;
+  private static final int MAX_COMMITS = 1_000;
 
   @Override
   public JsonMapper jsonMapper() {
@@ -134,16 +136,20 @@ record HttpEntryReader(
 
   /** Returns the commits that changed a range, newest first, page by page. */
   Stream<CommitSummary> log(VarveScan range, boolean withRenewals) {
-    Supplier<RequestPaths.Query> query =
-        () ->
-            RequestPaths.scan(range, null)
-                .add("limit", range.pageSize())
-                .addFlag("renewals", withRenewals);
+    Function<@Nullable Integer, RequestPaths.Query> query =
+        limit ->
+            RequestPaths.scan(range, null).add("limit", limit).addFlag("renewals", withRenewals);
+    // Each page costs the server a pass over the keys of a flush, so long lists get long pages.
+    Function<JsonNode, Integer> nextLimit =
+        page ->
+            Objects.requireNonNullElse(
+                range.pageSize(),
+                Math.max(MIN_COMMITS, Math.min(8 * page.path("commits").size(), MAX_COMMITS)));
     return follow(
-        "/log" + query.get(),
+        "/log" + query.apply(range.pageSize()),
         page ->
             Optional.ofNullable(ResponseJson.numberOrNull(page, "next"))
-                .map(next -> "/log" + query.get().add("before", next)),
+                .map(next -> "/log" + query.apply(nextLimit.apply(page)).add("before", next)),
         "commits",
         (node, storeId) -> JsonBinding.to(CommitSummary.class).apply(node));
   }

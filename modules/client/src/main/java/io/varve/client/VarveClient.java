@@ -302,7 +302,7 @@ public final class VarveClient implements EntryReader, AutoCloseable {
    * of its versions in the range is retained. Keys that the caller may not read are omitted.
    *
    * @param range the keys of interest. The stream fetches as many commits at a time as its page
-   *     size says: 20 by default, and at most 1,000
+   *     size says, at most 1,000. By default, the pages grow from 20 commits
    */
   public Stream<CommitSummary> log(VarveScan range) {
     return newest.log(range, false);
