@@ -3,14 +3,20 @@ package io.varve.cli;
 import io.varve.cli.output.CommandException;
 import io.varve.cli.output.CommandOutput;
 import io.varve.client.VarveClient;
-import io.varve.client.VarveEntry;
+import io.varve.client.VarveKey;
 import io.varve.client.VarveScan;
 import io.varve.client.history.KeyVersion;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,6 +28,9 @@ final class AuthorCommands {
    * commit.
    */
   private static final int MAX_KNOWN_COMMITS = 100_000;
+
+  private static final int KEYS_AT_A_TIME = 1_000;
+  private static final int REQUESTS_AT_A_TIME = 4;
 
   private static final int MAX_COMMITS_PER_PAGE = 1_000;
 
@@ -75,31 +84,42 @@ final class AuthorCommands {
       @Mixin CommandContext context, @Mixin RangeOptions range, @Mixin AsOfOptions asOf) {
     VarveClient client = context.client();
     List<VarveScan> parts = range.parts(context);
-    Map<Long, KeyVersion> known = new HashMap<>();
+    Map<Long, Function<VarveKey, CommandOutput>> known = new HashMap<>();
     context
         .printer()
         .table(
             CommandOutput.commitHeader("KEY"),
             RangeOptions.read(parts, asOf.of(client, parts)::scan)
-                .map(entry -> CommandOutput.blamed(entry, version(client, entry, known))));
+                .map(entry -> new Written(entry.key(), entry.revision()))
+                .gather(Gatherers.windowFixed(KEYS_AT_A_TIME))
+                .flatMap(keys -> blamed(client, keys, known)));
   }
 
-  /**
-   * Returns the version that has the author and the message of the commit that wrote an entry, or
-   * null if that version has been pruned in the meantime.
-   */
-  private static @Nullable KeyVersion version(
-      VarveClient client, VarveEntry entry, Map<Long, KeyVersion> known) {
-    if (!known.containsKey(entry.revision())) {
-      if (known.size() >= MAX_KNOWN_COMMITS) {
-        known.clear();
-      }
-      for (KeyVersion last : client.history(entry.key(), 1, entry.revision() + 1).versions()) {
-        var withoutValue =
-            new KeyVersion(last.revision(), null, last.time(), last.author(), last.message());
-        known.put(last.revision(), withoutValue);
-      }
+  private record Written(VarveKey key, long revision) {}
+
+  /** Asks for the commits that are not {@code known} yet, several at a time. */
+  private static Stream<CommandOutput> blamed(
+      VarveClient client, List<Written> keys, Map<Long, Function<VarveKey, CommandOutput>> known) {
+    if (known.size() >= MAX_KNOWN_COMMITS) {
+      known.clear();
     }
-    return known.get(entry.revision());
+    Set<Long> asked = new HashSet<>();
+    known.putAll(
+        keys.stream()
+            .filter(each -> !known.containsKey(each.revision) && asked.add(each.revision))
+            .gather(Gatherers.mapConcurrent(REQUESTS_AT_A_TIME, each -> commit(client, each)))
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+    return keys.stream()
+        .map(each -> Objects.requireNonNull(known.get(each.revision)).apply(each.key));
+  }
+
+  private static Map.Entry<Long, Function<VarveKey, CommandOutput>> commit(
+      VarveClient client, Written written) {
+    KeyVersion version =
+        client.history(written.key, 1, written.revision + 1).versions().stream()
+            .filter(last -> last.revision() == written.revision)
+            .findAny()
+            .orElse(null);
+    return Map.entry(written.revision, CommandOutput.blamed(written.revision, version));
   }
 }

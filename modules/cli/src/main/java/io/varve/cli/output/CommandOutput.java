@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -182,17 +183,21 @@ public record CommandOutput(JsonNode json, String text, Supplier<String> pretty)
   }
 
   /**
-   * Creates the output for an entry and the commit that wrote the entry. {@code version} describes
-   * that commit, and is null if the commit is no longer known.
+   * Returns the output for each key that a commit wrote. {@code version} describes that commit, and
+   * is null if the commit is no longer known.
    */
-  public static CommandOutput blamed(VarveEntry entry, @Nullable KeyVersion version) {
-    JsonFields json = JsonFields.of(KEY, entry.key()).and(REVISION, entry.revision());
-    String key = KeyEscaping.writeLine(entry.key());
-    if (version == null) {
-      return new CommandOutput(json, entry.revision() + "\t-\t" + key + "\t-\t-");
-    }
-
-    return new CommandOutput(attributed(json, version), row(version, key));
+  public static Function<VarveKey, CommandOutput> blamed(
+      long revision, @Nullable KeyVersion version) {
+    JsonFields commit = JsonFields.of(REVISION, revision);
+    String before = revision + "\t" + (version == null ? "-" : version.time()) + '\t';
+    String after =
+        version == null
+            ? "\t-\t-"
+            : '\t' + column(version.author()) + '\t' + column(version.message());
+    ObjectNode json = version == null ? commit : attributed(commit, version);
+    return key ->
+        new CommandOutput(
+            JsonFields.of(KEY, key).setAll(json), before + KeyEscaping.writeLine(key) + after);
   }
 
   private static ObjectNode attributed(JsonFields json, KeyVersion version) {
