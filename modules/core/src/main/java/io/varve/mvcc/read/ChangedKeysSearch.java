@@ -47,6 +47,7 @@ final class ChangedKeysSearch {
   /** Whether only a scan can find the keys, as those of a deleted range that is not flushed. */
   private boolean needsScan;
 
+  private boolean readsValues = true;
   private long indexPosition;
   private long allowedCost;
 
@@ -64,6 +65,12 @@ final class ChangedKeysSearch {
     // A run is read forwards, so a reverse page cannot end it early. The scan then goes first.
     this.allowedCost = options.reverse() ? -TURN_COST : 0;
     this.needsScan = since == 0; // every key has changed, so a scan passes over none
+  }
+
+  /** Returns the page, in which any value may be null. */
+  ChangePage keys() {
+    readsValues = false;
+    return page();
   }
 
   ChangePage page() {
@@ -137,10 +144,11 @@ final class ChangedKeysSearch {
   private ChangePage readWritten() {
     var changes = new VersionScan.Changes(options, reader.renewals(), since);
     List<Key> keys = written.sorted();
-    boolean usesCursor = keys.size() >= MANY_KEYS && !options.reverse() && options.keysOnly();
+    boolean usesCursor =
+        readsValues && keys.size() >= MANY_KEYS && !options.reverse() && options.keysOnly();
     try (LatestVersionCheck cursor = usesCursor ? reader.checkVersions(range, snapshot) : null) {
       for (Key key : keys) {
-        Value value = cursor == null ? lookUp(key) : cursor.head(key);
+        Value value = cursor != null ? cursor.head(key) : readsValues ? lookUp(key) : null;
         if (!changes.take(key, written.lastChange(key), value)) {
           break;
         }

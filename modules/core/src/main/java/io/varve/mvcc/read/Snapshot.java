@@ -21,6 +21,7 @@ import io.varve.mvcc.expiry.Expiry;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -254,15 +255,28 @@ public final class Snapshot implements AutoCloseable {
    * be missed once it is pruned. A put that has expired is shown as a delete.
    */
   public ChangePage changes(KeyRange range, Revision since, ScanOptions options) {
+    ChangePage changes = search(range, since, options, ChangedKeysSearch::page);
+    return new ChangePage(changes.changes().stream().map(this::shown).toList(), changes.rest());
+  }
+
+  /**
+   * Finds the keys of {@link #changes}, but need not read them: any of their values may be null.
+   */
+  ChangePage changedKeys(KeyRange range, Revision since, ScanOptions options) {
+    return search(range, since, options, ChangedKeysSearch::keys);
+  }
+
+  private ChangePage search(
+      KeyRange range,
+      Revision since,
+      ScanOptions options,
+      Function<ChangedKeysSearch, ChangePage> how) {
     snapshots.requireReached(since);
     requireExact(range);
-    ChangePage changes =
-        read(
-            () ->
-                new ChangedKeysSearch(snapshots, range, since.value(), options, lease.revision())
-                    .page());
+    var search = new ChangedKeysSearch(snapshots, range, since.value(), options, lease.revision());
+    ChangePage changes = read(() -> how.apply(search));
     snapshots.registry().requireReadable(since, range);
-    return new ChangePage(changes.changes().stream().map(this::shown).toList(), changes.rest());
+    return changes;
   }
 
   private Change shown(Change change) {

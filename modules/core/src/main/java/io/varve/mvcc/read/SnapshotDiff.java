@@ -138,7 +138,8 @@ public final class SnapshotDiff {
       return new DiffPage(
           isSame ? List.of() : List.of(new Difference(range.first(), before, after)), null);
     }
-    ChangePage written = to.changes(range, from(), new ScanOptions(limit, maxBytes, false, true));
+    ChangePage written =
+        to.changedKeys(range, from(), new ScanOptions(limit, maxBytes, false, true));
     DiffPage page = to.read(() -> compare(written, range, maxBytes));
     // Last, because prune may run meanwhile.
     to.requireCompleteFrom(completeFrom, KeyRanges.of(range));
@@ -155,7 +156,7 @@ public final class SnapshotDiff {
           return new DiffPage(differences, new KeyRange(key, range.end()));
         }
         Difference found =
-            isSelected == null ? both(versions, change) : selected(versions, key, isSelected);
+            isSelected == null ? both(versions, key) : selected(versions, key, isSelected);
         Entry before = resolved(found.before());
         Entry after = resolved(found.after());
         bytes += key.length() + length(before) + length(after);
@@ -168,10 +169,9 @@ public final class SnapshotDiff {
   }
 
   /** Reads the later version first, because the earlier one follows it in the tables. */
-  private Difference both(LatestVersionCheck versions, Change change) {
-    Change after = change.value() == null ? null : versions.version(change.key(), to().value());
-    return new Difference(
-        change.key(), versions.stored(change.key()), LatestVersionCheck.entryOf(after));
+  private Difference both(LatestVersionCheck versions, Key key) {
+    Entry after = LatestVersionCheck.entryOf(versions.version(key, to().value()));
+    return new Difference(key, versions.stored(key), after);
   }
 
   /** Walks back to the newest selected version of a key, and on to the version that preceded. */
