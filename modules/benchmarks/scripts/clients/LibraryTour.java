@@ -68,7 +68,7 @@ void tour(Varve varve, List<Bytes> keys) throws Exception {
       () ->
           varve.write(
               to -> {
-                for (Bytes key : some) {
+                for (Bytes key : some.subList(0, some.size() / 10)) {
                   to.put(key, VALUE);
                   to.scan(DATA.after(key), 1);
                 }

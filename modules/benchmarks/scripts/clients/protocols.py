@@ -43,10 +43,6 @@ class Tour:
         raise NotImplementedError
 
 
-def hundreds(items: Sequence[Any]) -> list[Sequence[Any]]:
-    return [items[start : start + 100] for start in range(0, len(items), 100)]
-
-
 def encoded(text: str) -> str:
     return base64.b64encode(text.encode()).decode()
 
@@ -72,7 +68,7 @@ class Etcd(Tour):
             return int(self.call("kv/txn", success=puts)["header"]["revision"])
 
         with ThreadPoolExecutor(4) as pool:
-            return max(pool.map(commit, hundreds(keys)))
+            return max(pool.map(commit, (keys[at : at + 100] for at in range(0, len(keys), 100))))
 
     def list_in_pages(self, keys: Json, revision: int) -> None:
         while (page := self.call("kv/range", **keys, limit=500, revision=revision)).get("more"):
@@ -115,26 +111,18 @@ class Etcd(Tour):
 
 
 class Evm(Tour):
-    SIZE = 400
+    SIZE = 100
     CONTRACT = "0x" + "c0" * 20
     # Stores its argument under itself, and logs it as a topic.
     CODE = "0x5f358080555f5fa100"
 
-    def batch(self, calls: Sequence[Sequence[object]]) -> list[Any]:
-        answers: list[Json] = []
-        for some in hundreds(calls):
-            body = [
-                {"jsonrpc": "2.0", "id": number, "method": method, "params": parameters}
-                for number, (method, *parameters) in enumerate(some)
-            ]
-            with self.post("", body) as response:
-                answers += json.load(response)
-        if failed := [answer for answer in answers if "error" in answer]:
-            raise OSError(failed[0])
-        return [answer["result"] for answer in answers]
-
-    def call(self, *call: object) -> Any:
-        return self.batch([call])[0]
+    def call(self, method: object, *parameters: object) -> Any:
+        body = {"jsonrpc": "2.0", "id": 1, "method": method, "params": parameters}
+        with self.post("", body) as response:
+            answer = json.load(response)
+        if "error" in answer:
+            raise OSError(f"{method}: {answer['error']}")
+        return answer["result"]
 
     def read(self, name: str, *call: object) -> None:
         self.time(name, lambda: self.call(*call), 3)
@@ -142,11 +130,9 @@ class Evm(Tour):
     def send(self, numbers: range) -> None:
         accounts = self.call("eth_accounts")
         fields = {"to": self.CONTRACT, "gas": hex(60_000)}
-        transactions = [
-            fields | {"from": accounts[n % len(accounts)], "data": f"0x{n + 1:064x}"}
-            for n in numbers
-        ]
-        self.batch([("eth_sendTransaction", each) for each in transactions])
+        for number in numbers:
+            own = {"from": accounts[number % len(accounts)], "data": f"0x{number + 1:064x}"}
+            self.call("eth_sendTransaction", fields | own)
 
     def run(self, size: int) -> None:
         self.call("anvil_setAutomine", True)
@@ -170,7 +156,6 @@ class Evm(Tour):
         last = self.call("eth_getBlockByNumber", "latest", False)["transactions"][-1]
         self.read("its last receipt", "eth_getTransactionReceipt", last)
         self.read("its last trace", "debug_traceTransaction", last, {"tracer": "callTracer"})
-        self.read("its traces", "debug_traceBlockByNumber", "latest", {"tracer": "callTracer"})
         self.time("empty blocks", lambda: self.call("anvil_mine", hex(size)))
         self.time("revert", lambda: self.call("evm_revert", snapshot))
 
