@@ -12,9 +12,13 @@ declare global {
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
+// A reviver is several times as slow, so digits in the middle of a string must not call for one.
+const LONG_INTEGER = /(?:^|[:,[])\s*-?\d{16}/;
+const LONG_NUMBER = /(?:^|[:,[])\s*-?(?:[\d.]{16}|[\d.]+[eE][-+]?\d{3})/;
+
 /** Parses JSON. An integer that a `number` would round becomes a `bigint`. */
 export function parse(text: string): Json {
-  return /\d{16}/.test(text) ? JSON.parse(text, exactInteger) : JSON.parse(text);
+  return LONG_INTEGER.test(text) ? JSON.parse(text, exactInteger) : JSON.parse(text);
 }
 
 function exactInteger(_: string, value: unknown, context?: { source?: string }): unknown {
@@ -25,7 +29,7 @@ function exactInteger(_: string, value: unknown, context?: { source?: string }):
 /** Parses a value. Any other number that a `number` would round stays as raw JSON. */
 export function parseValue(text: string): Json {
   const json = text.startsWith('\uFEFF') ? text.slice(1) : text;
-  if (!/[\d.]{16}|\d[eE][-+]?\d{3}/.test(json)) return JSON.parse(json);
+  if (!LONG_NUMBER.test(json)) return JSON.parse(json);
   return JSON.parse(json, (name, value, context?: { source?: string }) => {
     const [exact, source] = [exactInteger(name, value, context), context?.source ?? ''];
     return typeof exact === 'number' && digits(source) !== digits(String(exact))

@@ -164,6 +164,25 @@ test('money, dates and plain instances stay as they are', async () => {
   );
 });
 
+test('a long number is exact in every position, and only it needs a reviver', async (t) => {
+  using client = new Client();
+  const [key, long] = [newKey(), -9007199254740993n];
+  const read = async (text: string) => {
+    await client.put(key, text);
+    const [entry] = await Array.fromAsync(client.scan({ prefix: key }));
+    return entry?.json();
+  };
+
+  assert.equal(await read(`\n ${long}`), long);
+  assert.deepEqual(await read(`[ ${long}]`), [long]);
+  assert.deepEqual(await read(`[1,\t${long}]`), [1, long]);
+  assert.deepEqual(await read(`{"a": ${long}}`), { a: long });
+  assert.equal(JSON.stringify(await read('[1.5e-400]')), '[1.5e-400]');
+  const parse = t.mock.method(JSON, 'parse');
+  assert.deepEqual(await read(`["card${-long}e123"]`), [`card${-long}e123`]);
+  assert.ok(parse.mock.calls.every((call) => call.arguments.length === 1));
+});
+
 test('a scan that would miss an appended key is refused', async () => {
   using client = new Client();
   const prefix = newKey();
