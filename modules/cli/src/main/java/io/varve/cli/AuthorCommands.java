@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -107,19 +107,26 @@ final class AuthorCommands {
     known.putAll(
         keys.stream()
             .filter(each -> !known.containsKey(each.revision) && asked.add(each.revision))
-            .gather(Gatherers.mapConcurrent(REQUESTS_AT_A_TIME, each -> commit(client, each)))
-            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+            .gather(Gatherers.mapConcurrent(REQUESTS_AT_A_TIME, each -> version(client, each)))
+            .flatMap(Optional::stream)
+            .collect(
+                Collectors.toMap(
+                    KeyVersion::revision, found -> CommandOutput.blamed(found.revision(), found))));
     return keys.stream()
-        .map(each -> Objects.requireNonNull(known.get(each.revision)).apply(each.key));
+        .map(
+            each -> {
+              Function<VarveKey, CommandOutput> row = known.get(each.revision);
+              if (row == null) { // another key of the commit was pruned, but maybe not this key
+                row = CommandOutput.blamed(each.revision, version(client, each).orElse(null));
+              }
+              return row.apply(each.key);
+            });
   }
 
-  private static Map.Entry<Long, Function<VarveKey, CommandOutput>> commit(
-      VarveClient client, Written written) {
-    KeyVersion version =
-        client.history(written.key, 1, written.revision + 1).versions().stream()
-            .filter(last -> last.revision() == written.revision)
-            .findAny()
-            .orElse(null);
-    return Map.entry(written.revision, CommandOutput.blamed(written.revision, version));
+  /** Returns the version that a commit wrote, unless it has been pruned in the meantime. */
+  private static Optional<KeyVersion> version(VarveClient client, Written written) {
+    return client.history(written.key, 1, written.revision + 1).versions().stream()
+        .filter(last -> last.revision() == written.revision)
+        .findAny();
   }
 }
