@@ -92,14 +92,16 @@ final class AuthorCommands {
             RangeOptions.read(parts, asOf.of(client, parts)::scan)
                 .map(entry -> new Written(entry.key(), entry.revision()))
                 .gather(Gatherers.windowFixed(KEYS_AT_A_TIME))
-                .flatMap(keys -> blamed(client, keys, known)));
+                .flatMap(keys -> blamed(keys, known, each -> version(client, each))));
   }
 
-  private record Written(VarveKey key, long revision) {}
+  record Written(VarveKey key, long revision) {}
 
   /** Asks for the commits that are not {@code known} yet, several at a time. */
-  private static Stream<CommandOutput> blamed(
-      VarveClient client, List<Written> keys, Map<Long, Function<VarveKey, CommandOutput>> known) {
+  static Stream<CommandOutput> blamed(
+      List<Written> keys,
+      Map<Long, Function<VarveKey, CommandOutput>> known,
+      Function<Written, Optional<KeyVersion>> version) {
     if (known.size() >= MAX_KNOWN_COMMITS) {
       known.clear();
     }
@@ -107,7 +109,7 @@ final class AuthorCommands {
     known.putAll(
         keys.stream()
             .filter(each -> !known.containsKey(each.revision) && asked.add(each.revision))
-            .gather(Gatherers.mapConcurrent(REQUESTS_AT_A_TIME, each -> version(client, each)))
+            .gather(Gatherers.mapConcurrent(REQUESTS_AT_A_TIME, version))
             .flatMap(Optional::stream)
             .collect(
                 Collectors.toMap(
@@ -117,7 +119,7 @@ final class AuthorCommands {
             each -> {
               Function<VarveKey, CommandOutput> row = known.get(each.revision);
               if (row == null) { // another key of the commit was pruned, but maybe not this key
-                row = CommandOutput.blamed(each.revision, version(client, each).orElse(null));
+                row = CommandOutput.blamed(each.revision, version.apply(each).orElse(null));
               }
               return row.apply(each.key);
             });
