@@ -121,6 +121,9 @@ final class AccessPropertyOfTwinsIT {
               VarveApplication.class,
               "--varve.data-dir=" + data,
               "--server.port=0",
+              // A scheduled job would run in one server earlier than in the other.
+              "--varve.flush.interval=1d",
+              "--varve.prune.interval=1d",
               "--varve.security.mode=token",
               tokens + "team.sha256=" + TokenFixture.sha256(TEAM),
               tokens + "team.roles=writer",
