@@ -5,7 +5,6 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.varve.checkpoint.CheckpointSettings;
 import io.varve.clock.StoreClock;
 import io.varve.config.settings.CheckpointProperties;
-import io.varve.config.settings.StoreProperties;
 import io.varve.config.settings.TransactionProperties;
 import io.varve.feed.FeedStats;
 import io.varve.jobs.FlushSignal;
@@ -127,11 +126,11 @@ final class MetricsConfiguration {
 
   @Bean
   MeterBinder processMeters(
-      MemoryBudget memory, StoreProperties store, CheckpointSettings settings) {
+      MemoryBudget memory, StoreManager storeManager, CheckpointSettings settings) {
     return new ProcessMeters(
         settings.varveVersion(),
         RocksDbStorageService.engineVersion(),
-        memory.parts(store.cache().maxBytes().toBytes()),
+        memory.parts(() -> storeManager.latest().store().cacheBytes()),
         memory.limitBytes());
   }
 

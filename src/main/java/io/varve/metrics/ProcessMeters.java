@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /**
  * Meters of the versions of this process, and of its memory: budget, limit and use.
@@ -13,7 +14,7 @@ import java.util.Map;
  * @param budgetBytes the memory budget of the process, by part
  */
 public record ProcessMeters(
-    String version, String rocksDbVersion, Map<String, Long> budgetBytes, long limitBytes)
+    String version, String rocksDbVersion, Map<String, LongSupplier> budgetBytes, long limitBytes)
     implements MeterBinder {
   private static final String RESIDENT = "RssAnon:";
   private static final int BYTES_PER_KB = 1024;
@@ -34,7 +35,10 @@ public record ProcessMeters(
         (part, size) ->
             bytes
                 .tag("part", part)
-                .gauge("varve.memory.budget", "Memory budget of the process, by part", () -> size));
+                .gauge(
+                    "varve.memory.budget",
+                    "Memory budget of the process, by part",
+                    size::getAsLong));
     bytes.gauge(
         "varve.memory.limit",
         "Memory limit of the process: VARVE_MEMORY if it is set, otherwise the"

@@ -2,6 +2,7 @@ package io.varve.runtime;
 
 import io.varve.storage.rocksdb.RocksDbSettings;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.util.unit.DataSize;
 
@@ -54,16 +55,16 @@ public record MemoryBudget(
   }
 
   /**
-   * The parts of the budget in bytes, by their names in the metric. The read cache has what the
-   * others leave, up to its maximum.
+   * The parts of the budget in bytes, by their names in the metric. The read cache counts with its
+   * present size, because memory that it has not taken would hide a leak.
    */
-  public Map<String, Long> parts(long maxCacheBytes) {
+  public Map<String, LongSupplier> parts(LongSupplier cacheBytes) {
     return Map.of(
-        "heap", heapBytes,
-        "block_cache", blockCacheBytes,
-        "read_cache", Math.min(maxCacheBytes, Math.max(0, limitBytes - sum())),
-        "write_buffers", writeBufferBytes,
-        "slack", slackBytes);
+        "heap", () -> heapBytes,
+        "block_cache", () -> blockCacheBytes,
+        "read_cache", cacheBytes,
+        "write_buffers", () -> writeBufferBytes,
+        "slack", () -> slackBytes);
   }
 
   /** Returns the bytes of all parts but the read cache, which yields to them. */

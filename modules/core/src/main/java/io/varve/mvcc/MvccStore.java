@@ -352,6 +352,11 @@ public final class MvccStore implements AutoCloseable {
     return new KeyCounter(parts.snapshots);
   }
 
+  /** Returns the memory that the read cache has taken. */
+  public long cacheBytes() {
+    return parts.cache.bytes();
+  }
+
   public StoreStatus status() {
     return status(parts.storage.stats());
   }
