@@ -63,6 +63,9 @@ final class CoordinationIT {
             name,
             List.of("-Xmx256m"),
             "--server.port=" + port,
+            // A flush or prune of a test would get JOB_RUNNING if it met a scheduled one.
+            "--varve.flush.interval=1d",
+            "--varve.prune.interval=1d",
             "--varve.log.segment-bytes=64KB"));
   }
 
