@@ -57,7 +57,7 @@ final class TracingProcessIT {
         .hasSizeGreaterThan(1000)
         .noneMatch(line -> line.contains(" io.opentelemetry.sdk."))
         .noneMatch(line -> line.contains(" io.opentelemetry.exporter."))
-        .noneMatch(line -> line.contains(".CallTracer"));
+        .noneMatch(line -> line.contains("SpanHandler ") && line.contains(" io.varve."));
   }
 
   @Test
