@@ -37,7 +37,7 @@ public record ProcessMeters(
                 .tag("part", part)
                 .gauge(
                     "varve.memory.budget",
-                    "Memory budget of the process, by part",
+                    "Memory budget of the process, by part; read_cache is its present size",
                     size::getAsLong));
     bytes.gauge(
         "varve.memory.limit",
