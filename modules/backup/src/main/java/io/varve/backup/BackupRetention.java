@@ -28,7 +28,7 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
       return false;
     }
     // In this order: an upload announces its files before it stores or reuses one, and withdraws
-    // that only after its manifest is complete.
+    // that only after both copies of its manifest are written.
     Set<String> unused = new TreeSet<>(objects.list(storeId, BackupManifest.FILES).keySet());
     List<BackupCheckpoint> uploads =
         BackupCheckpoint.list(objects, storeId, BackupCheckpoint.UPLOADING);
@@ -44,11 +44,12 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
       manifest.files().forEach(file -> unused.remove(file.sha256()));
       erasedTo = Math.min(erasedTo, manifest.erasedTo());
     }
-    List<String> obsolete = abandoned(uploads, now, erasedTo, unused);
+    List<String> obsolete = new ArrayList<>();
     for (BackupCheckpoint old : all.subList(0, first)) {
       obsolete.add(old.path(storeId, BackupCheckpoint.COPIES));
       obsolete.add(old.path(storeId, BackupCheckpoint.COMPLETE));
     }
+    obsolete.addAll(abandoned(uploads, now, erasedTo, unused));
     unused.stream()
         .filter(name -> name.matches("[0-9a-f]{64}"))
         .forEach(name -> obsolete.add(storeId + "/" + BackupManifest.FILES + "/" + name));
@@ -70,9 +71,9 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
   }
 
   private List<String> finishedUploads() {
-    List<BackupCheckpoint> complete = BackupCheckpoint.listComplete(objects, storeId);
+    var copied = BackupCheckpoint.list(objects, storeId, BackupCheckpoint.COPIES);
     return BackupCheckpoint.list(objects, storeId, BackupCheckpoint.UPLOADING).stream()
-        .filter(complete::contains)
+        .filter(copied::contains)
         .map(upload -> upload.path(storeId, BackupCheckpoint.UPLOADING))
         .toList();
   }

@@ -55,11 +55,16 @@ final class BackupVerifier {
   private void check(BackupCatalog catalog) {
     StoreId store = catalog.storeId();
     problems.addAll(catalog.readProblems(objects));
-    List<BackupCheckpoint> uploading =
-        BackupCheckpoint.list(objects, store, BackupCheckpoint.UPLOADING);
+    // An upload writes the copy of a manifest last, and the retention deletes that copy first.
+    var mayLackCopy =
+        new HashSet<>(BackupCheckpoint.list(objects, store, BackupCheckpoint.UPLOADING));
+    if (catalog.checkpoints().size() > 1) {
+      mayLackCopy.add(catalog.checkpoints().getFirst());
+    }
+    BackupCheckpoint.list(objects, store, BackupCheckpoint.COPIES).forEach(mayLackCopy::remove);
     long replayed = -1;
     for (BackupCheckpoint checkpoint : catalog.checkpoints()) {
-      checkFiles(store, checkpoint, uploading.contains(checkpoint));
+      checkFiles(store, checkpoint, mayLackCopy.contains(checkpoint));
       if (checkpoint.revision() > replayed) {
         replayed = checkLog(catalog, checkpoint);
       }
@@ -69,7 +74,7 @@ final class BackupVerifier {
     }
   }
 
-  private void checkFiles(StoreId store, BackupCheckpoint checkpoint, boolean isUploading) {
+  private void checkFiles(StoreId store, BackupCheckpoint checkpoint, boolean mayLackCopy) {
     BackupManifest manifest;
     try {
       manifest = BackupManifest.readEither(objects, store, checkpoint);
@@ -78,7 +83,7 @@ final class BackupVerifier {
       return;
     }
     checkManifest(store, checkpoint, BackupCheckpoint.COMPLETE);
-    if (manifest.hasCopy() && !isUploading) {
+    if (manifest.hasCopy() && !mayLackCopy) {
       checkManifest(store, checkpoint, BackupCheckpoint.COPIES);
     }
     for (BackupManifest.File file : manifest.files()) {

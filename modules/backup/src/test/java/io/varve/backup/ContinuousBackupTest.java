@@ -579,6 +579,40 @@ final class ContinuousBackupTest {
   }
 
   @Test
+  void retention_stoppedAtAnyDelete_leavesAnIntactBackup() {
+    source.start();
+    for (int hour = 0; hour < 4; hour++) {
+      var _ = source.put("k", "" + hour);
+      source.upload();
+      clock.advance(BackupFixture.INTERVAL);
+    }
+    var retention =
+        new BackupRetention(
+            new DirectoryObjectStore(source.bucket), source.store().storeId(), Duration.ZERO);
+
+    retention.apply(clock.instant(), () -> !source.location().verify(_ -> {}).isEmpty());
+
+    assertThat(source.location().verify(_ -> {}).getFirst().checkpoints()).hasSize(1);
+  }
+
+  @Test
+  void retention_afterAnUploadStoppedBetweenItsManifests_leavesAnIntactBackup() {
+    source.start();
+    source.upload();
+    var _ = source.put("a", "1");
+    clock.advance(BackupFixture.INTERVAL);
+    source.onCall = once("create", "/copies/", () -> fail("create", "the copy"));
+    source.upload();
+    var objects = new DirectoryObjectStore(source.bucket);
+
+    new BackupRetention(objects, source.store().storeId(), BackupFixture.KEEP_AGE)
+        .apply(clock.instant(), () -> true);
+
+    assertThat(source.objects("copies")).hasSize(1);
+    assertThat(source.location().verify(_ -> {}).getFirst().checkpoints()).hasSize(2);
+  }
+
+  @Test
   void refusedDeletes_doNotStopTheBackup_andAnIdleStoreAddsFewObjects() {
     source.start();
     source.onCall =
