@@ -55,16 +55,11 @@ final class BackupVerifier {
   private void check(BackupCatalog catalog) {
     StoreId store = catalog.storeId();
     problems.addAll(catalog.readProblems(objects));
-    // An upload writes the copy of a manifest last, and the retention deletes that copy first.
-    var mayLackCopy =
-        new HashSet<>(BackupCheckpoint.list(objects, store, BackupCheckpoint.UPLOADING));
-    if (catalog.checkpoints().size() > 1) {
-      mayLackCopy.add(catalog.checkpoints().getFirst());
-    }
-    BackupCheckpoint.list(objects, store, BackupCheckpoint.COPIES).forEach(mayLackCopy::remove);
+    List<BackupCheckpoint> uploading =
+        BackupCheckpoint.list(objects, store, BackupCheckpoint.UPLOADING);
     long replayed = -1;
     for (BackupCheckpoint checkpoint : catalog.checkpoints()) {
-      checkFiles(store, checkpoint, mayLackCopy.contains(checkpoint));
+      checkFiles(store, checkpoint, uploading.contains(checkpoint));
       if (checkpoint.revision() > replayed) {
         replayed = checkLog(catalog, checkpoint);
       }
@@ -74,7 +69,7 @@ final class BackupVerifier {
     }
   }
 
-  private void checkFiles(StoreId store, BackupCheckpoint checkpoint, boolean mayLackCopy) {
+  private void checkFiles(StoreId store, BackupCheckpoint checkpoint, boolean isUploading) {
     BackupManifest manifest;
     try {
       manifest = BackupManifest.readEither(objects, store, checkpoint);
@@ -83,7 +78,7 @@ final class BackupVerifier {
       return;
     }
     checkManifest(store, checkpoint, BackupCheckpoint.COMPLETE);
-    if (manifest.hasCopy() && !mayLackCopy) {
+    if (manifest.hasCopy() && !isUploading) {
       checkManifest(store, checkpoint, BackupCheckpoint.COPIES);
     }
     for (BackupManifest.File file : manifest.files()) {

@@ -109,12 +109,10 @@ final class BackupDamageTest {
   void damagedObject_isReported_andRestoreUsesTheNewestIntactState(Damage damage)
       throws IOException {
     Path newestLog = source.objects("log").getLast();
-    // Without one of these two, the backup looks as it does before an upload or in a retention.
-    List<Path> ends = List.of(newestLog, source.objects("copies").getFirst());
     for (Path object : objects("checkpoints", "copies", "files", "log")) {
       byte[] intact = Files.readAllBytes(object);
       long expected = newestWithout(object);
-      boolean isNoticed = damage != Damage.REMOVED || !ends.contains(object);
+      boolean isNoticed = damage != Damage.REMOVED || !object.equals(newestLog);
       damage.apply(object);
 
       if (isNoticed) {

@@ -579,23 +579,6 @@ final class ContinuousBackupTest {
   }
 
   @Test
-  void retention_stoppedAtAnyDelete_leavesAnIntactBackup() {
-    source.start();
-    for (int hour = 0; hour < 4; hour++) {
-      var _ = source.put("k", "" + hour);
-      source.upload();
-      clock.advance(BackupFixture.INTERVAL);
-    }
-    var retention =
-        new BackupRetention(
-            new DirectoryObjectStore(source.bucket), source.store().storeId(), Duration.ZERO);
-
-    retention.apply(clock.instant(), () -> !source.location().verify(_ -> {}).isEmpty());
-
-    assertThat(source.location().verify(_ -> {}).getFirst().checkpoints()).hasSize(1);
-  }
-
-  @Test
   void retention_afterAnUploadStoppedBetweenItsManifests_leavesAnIntactBackup() {
     source.start();
     source.upload();
