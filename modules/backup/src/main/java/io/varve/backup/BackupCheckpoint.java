@@ -26,6 +26,9 @@ public record BackupCheckpoint(long revision, Instant createdAt, long bytes, Str
   /** The directory of the manifests whose files are being uploaded. */
   static final String UPLOADING = "uploads";
 
+  /** The directory with an empty object for each checkpoint whose manifests are being deleted. */
+  static final String EXPIRED = "expired";
+
   static final int HASH_DIGITS = 16;
 
   private static final Pattern NAME =

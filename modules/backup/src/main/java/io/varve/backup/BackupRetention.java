@@ -1,6 +1,7 @@
 package io.varve.backup;
 
 import io.varve.model.StoreId;
+import io.varve.model.api.StoreException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,12 +45,15 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
       manifest.files().forEach(file -> unused.remove(file.sha256()));
       erasedTo = Math.min(erasedTo, manifest.erasedTo());
     }
-    List<String> obsolete = new ArrayList<>();
+    List<String> obsolete = abandoned(uploads, now, erasedTo, unused);
     for (BackupCheckpoint old : all.subList(0, first)) {
-      obsolete.add(old.path(storeId, BackupCheckpoint.COPIES));
-      obsolete.add(old.path(storeId, BackupCheckpoint.COMPLETE));
+      if (!deleteManifests(old, mayDelete)) {
+        return false;
+      }
     }
-    obsolete.addAll(abandoned(uploads, now, erasedTo, unused));
+    BackupCheckpoint.list(objects, storeId, BackupCheckpoint.EXPIRED).stream()
+        .filter(expired -> !all.subList(first, all.size()).contains(expired))
+        .forEach(expired -> obsolete.add(expired.path(storeId, BackupCheckpoint.EXPIRED)));
     unused.stream()
         .filter(name -> name.matches("[0-9a-f]{64}"))
         .forEach(name -> obsolete.add(storeId + "/" + BackupManifest.FILES + "/" + name));
@@ -57,6 +61,23 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
     obsolete.addAll(supersededErasures());
     return delete(obsolete, mayDelete)
         && finishErasures(erasedTo, all.get(first), catalog, mayDelete);
+  }
+
+  /** Marks the checkpoint first, so that a verification can tell a stopped run from damage. */
+  private boolean deleteManifests(BackupCheckpoint old, BooleanSupplier mayDelete) {
+    if (!mayDelete.getAsBoolean()) {
+      return false;
+    }
+    try {
+      objects.create(old.path(storeId, BackupCheckpoint.EXPIRED), ObjectStore.Content.EMPTY);
+    } catch (StoreException _) {
+      // A full storage needs the deletion all the more. An unreachable one fails that too.
+    }
+    return delete(
+        List.of(
+            old.path(storeId, BackupCheckpoint.COPIES),
+            old.path(storeId, BackupCheckpoint.COMPLETE)),
+        mayDelete);
   }
 
   /** Returns whether all objects were deleted. */

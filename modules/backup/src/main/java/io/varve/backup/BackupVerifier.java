@@ -55,11 +55,12 @@ final class BackupVerifier {
   private void check(BackupCatalog catalog) {
     StoreId store = catalog.storeId();
     problems.addAll(catalog.readProblems(objects));
-    List<BackupCheckpoint> uploading =
-        BackupCheckpoint.list(objects, store, BackupCheckpoint.UPLOADING);
+    Set<BackupCheckpoint> changing = new HashSet<>();
+    changing.addAll(BackupCheckpoint.list(objects, store, BackupCheckpoint.UPLOADING));
+    changing.addAll(BackupCheckpoint.list(objects, store, BackupCheckpoint.EXPIRED));
     long replayed = -1;
     for (BackupCheckpoint checkpoint : catalog.checkpoints()) {
-      checkFiles(store, checkpoint, uploading.contains(checkpoint));
+      checkFiles(store, checkpoint, changing.contains(checkpoint));
       if (checkpoint.revision() > replayed) {
         replayed = checkLog(catalog, checkpoint);
       }
@@ -69,7 +70,7 @@ final class BackupVerifier {
     }
   }
 
-  private void checkFiles(StoreId store, BackupCheckpoint checkpoint, boolean isUploading) {
+  private void checkFiles(StoreId store, BackupCheckpoint checkpoint, boolean mayLackCopy) {
     BackupManifest manifest;
     try {
       manifest = BackupManifest.readEither(objects, store, checkpoint);
@@ -78,7 +79,7 @@ final class BackupVerifier {
       return;
     }
     checkManifest(store, checkpoint, BackupCheckpoint.COMPLETE);
-    if (manifest.hasCopy() && !isUploading) {
+    if (manifest.hasCopy() && !mayLackCopy) {
       checkManifest(store, checkpoint, BackupCheckpoint.COPIES);
     }
     for (BackupManifest.File file : manifest.files()) {

@@ -222,7 +222,7 @@ final class BackupFixture implements AutoCloseable {
     }
   }
 
-  private final class ObservedObjects implements ObjectStore {
+  final class ObservedObjects implements ObjectStore {
     private final ObjectStore files = new DirectoryObjectStore(bucket);
 
     @Override

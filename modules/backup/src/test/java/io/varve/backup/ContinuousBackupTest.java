@@ -35,6 +35,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -563,9 +564,7 @@ final class ContinuousBackupTest {
     source.upload();
     var _ = source.put("a", "1");
     clock.advance(BackupFixture.INTERVAL);
-    var retention =
-        new BackupRetention(
-            new DirectoryObjectStore(source.bucket), source.store().storeId(), Duration.ZERO);
+    var retention = retentionOfTheNewest();
     source.onCall =
         once(
             "create",
@@ -576,6 +575,55 @@ final class ContinuousBackupTest {
 
     assertThat(source.location().verify(_ -> {}).getFirst().checkpoints()).hasSize(2);
     assertNewestIsRestored();
+  }
+
+  private void uploadFourCheckpoints() {
+    source.start();
+    for (int hour = 0; hour < 4; hour++) {
+      var _ = source.put("k", "" + hour);
+      source.upload();
+      clock.advance(BackupFixture.INTERVAL);
+    }
+  }
+
+  private BackupRetention retentionOfTheNewest() {
+    return new BackupRetention(
+        new DirectoryObjectStore(source.bucket), source.store().storeId(), Duration.ZERO);
+  }
+
+  @Test
+  void retention_stoppedAtAnyStep_leavesAnIntactBackup() {
+    uploadFourCheckpoints();
+
+    // Each run gets one step further than the run before.
+    boolean isDone = false;
+    for (int steps = 1; !isDone; steps++) {
+      var left = new AtomicInteger(steps);
+      isDone =
+          retentionOfTheNewest()
+              .apply(
+                  clock.instant(),
+                  () -> !source.location().verify(_ -> {}).isEmpty() && left.getAndDecrement() > 0);
+    }
+
+    assertThat(source.location().verify(_ -> {}).getFirst().checkpoints()).hasSize(1);
+    assertThat(source.objects("expired")).isEmpty();
+  }
+
+  @Test
+  void retention_onAStorageThatRefusesWrites_freesSpace() {
+    uploadFourCheckpoints();
+    source.onCall =
+        (call, path) -> {
+          if (call.equals("create")) {
+            fail(call, path);
+          }
+        };
+
+    new BackupRetention(source.new ObservedObjects(), source.store().storeId(), Duration.ZERO)
+        .apply(clock.instant(), () -> true);
+
+    assertThat(source.location().verify(_ -> {}).getFirst().checkpoints()).hasSize(1);
   }
 
   @Test
