@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -56,6 +58,10 @@ final class ReleaseLabIT {
   private static final Path PROJECT =
       Path.of("modules/system-tests/src/test/resources/release-project");
   private static final Duration PATIENCE = Duration.ofMinutes(30);
+  private static final String TIME = "[0-9-]{10}T[0-9:.]+Z";
+
+  /** A command of the README, and the lines that it prints. */
+  private static final Pattern STORY_STEP = Pattern.compile("(?m)^\\$ (varve .*)\n((?:[^$`].*\n)*)");
 
   private final String helm = Program.find("target/api-server/bin/helm", "helm");
   private final String docker = Program.find("docker");
@@ -122,13 +128,20 @@ final class ReleaseLabIT {
   }
 
   @Test
-  void archive_servesAPutAndAGet() throws Exception {
+  void archive_runsTheStoryOfTheReadme() throws Exception {
     run("tar", "-xzf", file("varve-" + VERSION + ".tar.gz"));
     String varve = home.resolve("varve-" + VERSION + "/bin/varve").toString();
     try (ServerProcess server = ServerProcess.run(home, "server", asUser(varve, "serve"))) {
       String url = "VARVE_URL=http://127.0.0.1:" + server.awaitStarted().port();
-      run("env", url, varve, "put", "greeting", "hello");
-      assertThat(run("env", url, varve, "get", "greeting")).isEqualTo("hello");
+      String path = "PATH=" + Path.of(varve).getParent() + ':' + System.getenv("PATH");
+      List<MatchResult> story =
+          STORY_STEP.matcher(Files.readString(Path.of("README.md"))).results().toList();
+      assertThat(story).anyMatch(step -> step.group(1).startsWith("varve revert"));
+      for (MatchResult step : story) {
+        assertThat(run("env", url, path, "sh", "-c", step.group(1)).replaceAll(TIME, ""))
+            .as(step.group(1))
+            .isEqualTo(step.group(2).strip().replaceAll(TIME, ""));
+      }
       assertThat(run("env", url, varve, "status").lines()).contains("version: " + VERSION);
       server.terminate();
       assertThat(server.awaitExit()).isZero();
