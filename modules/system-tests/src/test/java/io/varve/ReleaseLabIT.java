@@ -61,7 +61,8 @@ final class ReleaseLabIT {
   private static final String TIME = "[0-9-]{10}T[0-9:.]+Z";
 
   /** A command of the README, and the lines that it prints. */
-  private static final Pattern STORY_STEP = Pattern.compile("(?m)^\\$ (varve .*)\n((?:[^$`].*\n)*)");
+  private static final Pattern STORY_STEP =
+      Pattern.compile("(?m)^\\$ (varve .*)\n((?:[^$`].*\n)*)");
 
   private final String helm = Program.find("target/api-server/bin/helm", "helm");
   private final String docker = Program.find("docker");
