@@ -46,8 +46,8 @@ import org.junit.jupiter.api.function.Executable;
 /**
  * The work of a lap. Three teams work at the same time: {@code data} records a history of
  * transactions, {@code web} edits and reverts, and {@code pay} finishes jobs under a lock.
- * Meanwhile the lap's own thread causes the fault, and then does the chores, which need a stable
- * leader. A wrong result throws.
+ * Meanwhile the lap's own thread causes the fault amid large commits, and then does the chores,
+ * which need a stable leader. A wrong result throws.
  */
 final class LapWorkload implements AutoCloseable {
   private static final List<Workload> WORKLOADS = List.of(Workload.values());
@@ -177,7 +177,7 @@ final class LapWorkload implements AutoCloseable {
       workers.workThrough(
           Math.toIntExact(jobs),
           () -> {
-            fault.execute();
+            new LargeCommits(data, lap).runAround(fault);
             doChores(lap, endNanos);
           });
       workers.assertHistory().forEach(token -> ledger.assertRises("fencing-token", token));
