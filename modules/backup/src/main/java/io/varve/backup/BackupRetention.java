@@ -1,5 +1,7 @@
 package io.varve.backup;
 
+import static java.util.function.Predicate.not;
+
 import io.varve.model.StoreId;
 import io.varve.model.api.StoreException;
 import java.time.Duration;
@@ -9,11 +11,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Deletes the objects that no restore within {@code keepAge} needs. Manifests are deleted before
  * the objects that they name, so a run may stop at any point. The newest checkpoint is always kept.
- * If a manifest cannot be read, nothing is deleted, because that manifest may name any file.
+ * If a manifest cannot be read, nothing is deleted, because that manifest may name any file. The
+ * mark of an upload or a deletion stays on a kept checkpoint until its manifest has a copy.
  */
 record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
   /** An upload that began this long ago is considered abandoned. */
@@ -25,7 +29,7 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
    */
   boolean apply(Instant now, BooleanSupplier mayDelete) {
     // First, so that a server that may not delete fails before the long listings.
-    if (!delete(finishedUploads(), mayDelete)) {
+    if (!delete(needlessMarks(), mayDelete)) {
       return false;
     }
     // In this order: an upload announces its files before it stores or reuses one, and withdraws
@@ -40,19 +44,21 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
     }
     int first = BackupCheckpoint.firstNeeded(all, now.minus(keepAge));
     long erasedTo = Long.MAX_VALUE;
-    for (BackupCheckpoint kept : all.subList(first, all.size())) {
-      BackupManifest manifest = BackupManifest.readEither(objects, storeId, kept);
+    List<BackupCheckpoint> kept = all.subList(first, all.size());
+    for (BackupCheckpoint checkpoint : kept) {
+      BackupManifest manifest = BackupManifest.readEither(objects, storeId, checkpoint);
       manifest.files().forEach(file -> unused.remove(file.sha256()));
       erasedTo = Math.min(erasedTo, manifest.erasedTo());
     }
-    List<String> obsolete = abandoned(uploads, now, erasedTo, unused);
+    List<String> obsolete =
+        abandoned(uploads.stream().filter(not(kept::contains)).toList(), now, erasedTo, unused);
     for (BackupCheckpoint old : all.subList(0, first)) {
       if (!deleteManifests(old, mayDelete)) {
         return false;
       }
     }
     BackupCheckpoint.list(objects, storeId, BackupCheckpoint.EXPIRED).stream()
-        .filter(expired -> !all.subList(first, all.size()).contains(expired))
+        .filter(not(kept::contains))
         .forEach(expired -> obsolete.add(expired.path(storeId, BackupCheckpoint.EXPIRED)));
     unused.stream()
         .filter(name -> name.matches("[0-9a-f]{64}"))
@@ -91,11 +97,15 @@ record BackupRetention(ObjectStore objects, StoreId storeId, Duration keepAge) {
     return true;
   }
 
-  private List<String> finishedUploads() {
+  /** The marks of the checkpoints whose manifests have a copy. */
+  private List<String> needlessMarks() {
     var copied = BackupCheckpoint.list(objects, storeId, BackupCheckpoint.COPIES);
-    return BackupCheckpoint.list(objects, storeId, BackupCheckpoint.UPLOADING).stream()
-        .filter(copied::contains)
-        .map(upload -> upload.path(storeId, BackupCheckpoint.UPLOADING))
+    return Stream.of(BackupCheckpoint.UPLOADING, BackupCheckpoint.EXPIRED)
+        .flatMap(
+            marks ->
+                BackupCheckpoint.list(objects, storeId, marks).stream()
+                    .filter(copied::contains)
+                    .map(marked -> marked.path(storeId, marks)))
         .toList();
   }
 

@@ -58,6 +58,8 @@ final class BackupVerifier {
     Set<BackupCheckpoint> changing = new HashSet<>();
     changing.addAll(BackupCheckpoint.list(objects, store, BackupCheckpoint.UPLOADING));
     changing.addAll(BackupCheckpoint.list(objects, store, BackupCheckpoint.EXPIRED));
+    // A mark explains a missing copy, but not a changed one.
+    BackupCheckpoint.list(objects, store, BackupCheckpoint.COPIES).forEach(changing::remove);
     long replayed = -1;
     for (BackupCheckpoint checkpoint : catalog.checkpoints()) {
       checkFiles(store, checkpoint, changing.contains(checkpoint));

@@ -626,21 +626,59 @@ final class ContinuousBackupTest {
     assertThat(source.location().verify(_ -> {}).getFirst().checkpoints()).hasSize(1);
   }
 
-  @Test
-  void retention_afterAnUploadStoppedBetweenItsManifests_leavesAnIntactBackup() {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void retention_afterAnUploadStoppedBetweenItsManifests_leavesAnIntactBackup(int daysLater) {
     source.start();
     source.upload();
     var _ = source.put("a", "1");
     clock.advance(BackupFixture.INTERVAL);
     source.onCall = once("create", "/copies/", () -> fail("create", "the copy"));
     source.upload();
-    var objects = new DirectoryObjectStore(source.bucket);
+    clock.advance(Duration.ofDays(daysLater));
 
-    new BackupRetention(objects, source.store().storeId(), BackupFixture.KEEP_AGE)
-        .apply(clock.instant(), () -> true);
+    retentionOfAWeek().apply(clock.instant(), () -> true);
 
     assertThat(source.objects("copies")).hasSize(1);
     assertThat(source.location().verify(_ -> {}).getFirst().checkpoints()).hasSize(2);
+  }
+
+  private BackupRetention retentionOfAWeek() {
+    return new BackupRetention(
+        new DirectoryObjectStore(source.bucket), source.store().storeId(), Duration.ofDays(7));
+  }
+
+  /** Leaves the mark of an upload or a deletion that has stopped while both manifests exist. */
+  private Path markTheOnlyCheckpoint(String mark) throws IOException {
+    source.start();
+    source.upload();
+    Path copy = source.objects("copies").getFirst();
+    Path marks =
+        Files.createDirectories(source.bucket.resolve(source.store().storeId() + "/" + mark));
+    Files.copy(copy, marks.resolve(copy.getFileName()));
+    return copy;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"uploads", "expired"})
+  void verify_changedCopyOfAMarkedCheckpoint_isDamage(String mark) throws IOException {
+    Files.writeString(markTheOnlyCheckpoint(mark), "changed");
+
+    assertThatThrownBy(() -> source.location().verify(_ -> {}))
+        .hasMessageContainingAll("/copies/", "was cut or changed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"uploads", "expired"})
+  void retention_removesTheMarkOfAKeptCheckpoint_soThatALostCopyIsDamage(String mark)
+      throws IOException {
+    Path copy = markTheOnlyCheckpoint(mark);
+
+    retentionOfAWeek().apply(clock.instant(), () -> true);
+    Files.delete(copy);
+
+    assertThatThrownBy(() -> source.location().verify(_ -> {}))
+        .hasMessageContainingAll("/copies/", "is missing");
   }
 
   @Test
