@@ -3,9 +3,14 @@ package io.varve.web.tomcat;
 import jakarta.servlet.http.WebConnection;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.coyote.http11.upgrade.InternalHttpUpgradeHandler;
@@ -26,6 +31,10 @@ public final class UpgradedSocket implements InternalHttpUpgradeHandler {
 
   private final UpgradeInfo info = new UpgradeInfo();
   private final AtomicBoolean isWatched = new AtomicBoolean();
+
+  /** Gets a permit when a write may succeed or fail. */
+  private final Semaphore writable = new Semaphore(0);
+
   private volatile @Nullable Function<UpgradedSocket, Runnable> protocol;
   private volatile @Nullable SocketWrapperBase<?> socket;
   private volatile Runnable listener = () -> {};
@@ -56,16 +65,36 @@ public final class UpgradedSocket implements InternalHttpUpgradeHandler {
     }
   }
 
-  /** Writes all bytes. Throws if the client reads nothing for 20 seconds. */
+  /** Writes all bytes. Throws if the socket is closed, or the client reads nothing for 20 s. */
   public void write(ByteBuffer... parts) throws IOException {
-    // Tomcat would copy the bytes, and make a system call for each 8 KB. It gets what is left over.
-    var channel = (NioChannel) socket().getSocket();
-    var _ = channel.write(parts);
-    if (parts[parts.length - 1].hasRemaining() || channel.getOutboundRemaining() > 0) {
-      for (ByteBuffer part : parts) {
-        socket().write(true, part);
+    // Tomcat's blocking write would copy the bytes, make a system call for each 8 KB, outlast a
+    // close, and count its timeout from its own last write, which may be long ago.
+    ByteBuffer last = parts[parts.length - 1];
+    while (true) {
+      var channel = (NioChannel) socket().getSocket();
+      if (isClosed()) {
+        throw new ClosedChannelException();
       }
-      socket().flush(true);
+      boolean hasProgressed =
+          last.hasRemaining() ? channel.write(parts) > 0 : channel.flushOutbound();
+      if (!last.hasRemaining() && channel.getOutboundRemaining() == 0) {
+        return;
+      }
+      if (!hasProgressed) {
+        awaitWritable();
+      }
+    }
+  }
+
+  private void awaitWritable() throws IOException {
+    socket().registerWriteInterest();
+    try {
+      if (!writable.tryAcquire(WRITE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+        throw new SocketTimeoutException("The client does not read.");
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException();
     }
   }
 
@@ -75,11 +104,11 @@ public final class UpgradedSocket implements InternalHttpUpgradeHandler {
 
   public void close() {
     socket().close();
+    writable.release();
   }
 
   @Override
   public void init(WebConnection connection) {
-    socket().setWriteTimeout(WRITE_TIMEOUT.toMillis());
     listener = Objects.requireNonNull(protocol).apply(this);
     listener.run();
   }
@@ -88,7 +117,9 @@ public final class UpgradedSocket implements InternalHttpUpgradeHandler {
   public SocketState upgradeDispatch(SocketEvent event) {
     if (event == SocketEvent.OPEN_READ) {
       isWatched.set(false);
-    } else if (event != SocketEvent.OPEN_WRITE) {
+    } else if (event == SocketEvent.OPEN_WRITE) {
+      writable.release();
+    } else {
       close();
     }
     listener.run();
@@ -116,7 +147,9 @@ public final class UpgradedSocket implements InternalHttpUpgradeHandler {
   public void pause() {}
 
   @Override
-  public void destroy() {}
+  public void destroy() {
+    writable.release();
+  }
 
   @Override
   public UpgradeInfo getUpgradeInfo() {
